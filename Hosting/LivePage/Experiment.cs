@@ -10,13 +10,23 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
 {
     private readonly Fault _fault = plan.CreateFault();
     private readonly ConcurrentDictionary<(RedisTopologyResource, Remedy), RunView> _runs = new();
-    private readonly Dictionary<RedisTopologyResource, string?> _skipReasons =
-        topologies.ToDictionary(topology => topology, topology => GetSkipReason(topology, plan.CreateFault(), services));
+    private readonly Dictionary<string, string> _skipReasons =
+        FindSkips(plan, topologies, services).ToDictionary(skip => skip.Name, skip => skip.Reason, StringComparer.Ordinal);
+
+    /// <summary>Returns the topologies that an experiment would skip if it started now.</summary>
+    public static IReadOnlyList<SkippedTopology> FindSkips(
+        ExperimentPlan plan, IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services) =>
+    [
+        .. from topology in topologies
+           let reason = GetSkipReason(topology, plan.CreateFault(), services)
+           where reason is not null
+           select new SkippedTopology(topology.Name, reason),
+    ];
 
     /// <summary>Runs the experiment. Failures are reported in the view, and never thrown.</summary>
     /// <inheritdoc cref="ExperimentRun.RunAsync" path="/param"/>
     public Task RunAsync(CancellationToken canceled, CancellationToken stopping) => Task.WhenAll(topologies
-        .Where(topology => _skipReasons[topology] is null)
+        .Where(topology => !_skipReasons.ContainsKey(topology.Name))
         .Select(topology => Task.Run(() => RunAsync(topology, canceled, stopping), CancellationToken.None)));
 
     public ExperimentView GetView(ExperimentState state)
@@ -41,7 +51,7 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
 
     private ExperimentRow GetRow(RedisTopologyResource topology)
     {
-        if (_skipReasons[topology] is { } reason)
+        if (_skipReasons.TryGetValue(topology.Name, out var reason))
         {
             return new ExperimentRow(topology.Name, [], reason);
         }

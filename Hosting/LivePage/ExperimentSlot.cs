@@ -38,6 +38,19 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
         }
     }
 
+    /// <summary>
+    /// Returns the topologies that the next experiment would skip, for each fault. The result is empty while an experiment is running,
+    /// because its own fault would be reported as a reason.
+    /// </summary>
+    public IReadOnlyDictionary<ExperimentFault, IReadOnlyList<SkippedTopology>> PreviewSkips()
+    {
+        lock (_gate)
+        {
+            var faults = Completion.IsCompleted ? Enum.GetValues<ExperimentFault>() : [];
+            return faults.ToDictionary(fault => fault, fault => Experiment.FindSkips(new ExperimentPlan(fault, []), topologies, services));
+        }
+    }
+
     public ApiResponse Start(ExperimentPlan plan, CancellationToken stopping)
     {
         if (!Enum.IsDefined(plan.Fault) || !plan.Remedies.All(Enum.IsDefined))

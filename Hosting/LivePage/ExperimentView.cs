@@ -28,6 +28,9 @@ internal sealed record ExperimentView(
 
 internal sealed record Headline(Severity Severity, string Text);
 
+/// <summary>Names a topology that an experiment skips, and gives the reason in one or more sentences.</summary>
+internal sealed record SkippedTopology(string Name, string Reason);
+
 /// <summary>Describes the part of an experiment that concerns one topology.</summary>
 /// <param name="Name">The name of the topology.</param>
 /// <param name="Runs">The run without a remedy, followed by the others. The list is empty if the topology was skipped.</param>

@@ -6,9 +6,17 @@ namespace RedisTopologies.Hosting.LivePage;
 /// <summary>Puts the measurements of an experiment into words. This class performs no I/O.</summary>
 internal static class Verdict
 {
-    /// <summary>Returns the verdict for all topologies, or null while a run without a remedy is unfinished or if none completed.</summary>
+    /// <summary>
+    /// Returns the verdict for all topologies, or null while a run without a remedy is unfinished or if every such run ended early.
+    /// </summary>
     public static Headline? GetHeadline(IReadOnlyList<ExperimentRow> rows)
     {
+        string[] skipped = [.. rows.Where(row => row.Runs.Count == 0).Select(row => row.Name)];
+        if (skipped.Length > 0 && skipped.Length == rows.Count)
+        {
+            return new Headline(Severity.Warning, $"Nothing was tested. The experiment skipped {Join(skipped)}.");
+        }
+
         var measured = rows.Where(row => row.Runs is [{ State: RunState.Completed }, ..]).ToArray();
         if (measured.Length == 0 || rows.Any(row => row.Runs is [{ State: RunState.Waiting or RunState.Running }, ..]))
         {
@@ -28,17 +36,18 @@ internal static class Verdict
             _ => $"{lossy.Length} of {measured.Length} topologies lost acknowledged writes; {Join(lossless)} lost none",
         };
 
-        // A run that failed or was canceled may have lost writes too, so the verdict must not look like a pass.
+        // A topology that was skipped or didn't finish might lose writes too, so the verdict must not look like a pass.
         string[] unfinished = [.. rows.Where(row => row.Runs.Count > 0).Except(measured).Select(row => row.Name)];
         string[] stalled = [.. measured.Where(row => row.Runs[0].NeverResumed).Select(row => row.Name)];
         return new Headline(
             lossy.Length + duplicating.Length > 0 ? Severity.Error
-                : unfinished.Length + stalled.Length > 0 ? Severity.Warning
+                : unfinished.Length + stalled.Length + skipped.Length > 0 ? Severity.Warning
                 : Severity.Success,
             losses
             + (duplicating.Length > 0 ? $"; {Join(duplicating)} stored some writes twice" : null)
             + (stalled.Length > 0 ? $"; writes to {Join(stalled)} didn't resume" : null)
             + (unfinished.Length > 0 ? $"; {Join(unfinished)} didn't finish" : null)
+            + (skipped.Length > 0 ? $". Not tested: {Join(skipped)}" : null)
             + ".");
     }
 

@@ -14,6 +14,7 @@ public sealed class LivePageExperimentTests
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
         await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await Expect(page.Locator("#experiment-skips")).ToBeEmptyAsync();
 
         await page.ClickAsync("#run");
         await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
@@ -28,5 +29,32 @@ public sealed class LivePageExperimentTests
         appHost.Signal(Signals.Terminate);
         await Expect(page.Locator("#offline")).ToContainTextAsync("The AppHost has stopped");
         Assert.Equal(0, await appHost.WaitForExitAsync());
+    }
+
+    [Fact]
+    public async Task A_skipped_topology_is_announced_before_the_click_and_named_in_the_verdict()
+    {
+        await using var appHost = await AppHostProcess.StartAsync(
+            "--Topologies:Defaults:Runtime=Process", "--Topologies:sentinel:FaultInjection=false");
+        await using var browser = await Browser.StartAsync();
+        var page = await LivePageTests.OpenAsync(appHost, browser);
+        var preview = page.Locator("#experiment-skips");
+        await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await Expect(preview).ToContainTextAsync("will skip 1 topology");
+        await Expect(preview.Locator("[data-skip=sentinel]")).ToContainTextAsync("fault injection is off");
+
+        // Killing a node doesn't need the relay.
+        await page.SelectOptionAsync("[name=fault]", "kill");
+        await Expect(preview).ToBeEmptyAsync();
+
+        // A dropped reply loses no writes, so only the skip keeps the verdict from being a pass.
+        await page.SelectOptionAsync("[name=fault]", "dropReply");
+        var reason = await preview.Locator("[data-skip=sentinel] span").InnerTextAsync();
+        await page.ClickAsync("#run");
+
+        await Expect(page.Locator("#verdict.warning strong")).ToHaveTextAsync(
+            "None of the 3 topologies lost an acknowledged write. Not tested: sentinel.", new() { Timeout = 60_000 });
+        await Expect(page.Locator("#verdict .icon-warning")).ToBeVisibleAsync();
+        await Expect(page.Locator("[data-result=sentinel] td")).ToHaveTextAsync($"Skipped. {reason}");
     }
 }

@@ -1,13 +1,14 @@
 // Starts and cancels experiments. The AppHost holds their state, so every page shows the same one.
 
 import { request } from './api.js';
-import { byId, icon, setChildren } from './dom.js';
+import { byId, html, icon, setChildren } from './dom.js';
 import { showResults } from './results.js';
 
 const form = byId('experiment-form');
 const button = byId('run');
 const remedies = [...form.elements.remedy];
 let latest = null;
+let skipsByFault = {};
 
 const isActive = () => latest?.state === 'running' || latest?.state === 'canceling';
 
@@ -23,6 +24,19 @@ function showControls() {
   [form.elements.fault, ...remedies].forEach(input => { input.disabled = isActive(); });
 }
 
+function showPreview() {
+  const skips = skipsByFault[form.elements.fault.value] ?? [];
+  const title = `With this fault, the experiment will skip ${skips.length} ${skips.length === 1 ? 'topology' : 'topologies'}:`;
+  const items = skips.map(({ name, reason }) => html('li', { 'data-skip': name }, html('strong', {}, name), ' ', html('span', {}, reason)));
+  setChildren(byId('experiment-skips'), skips.length > 0 && [icon('warning'), html('p', {}, title), html('ul', {}, items)]);
+}
+
+/** Shows which topologies the next experiment will skip. `skips` has a list for each fault, and is empty during an experiment. */
+export function showSkips(skips) {
+  skipsByFault = skips;
+  showPreview();
+}
+
 export function showExperiment(experiment) {
   const isFirst = latest === null;
   latest = experiment;
@@ -31,6 +45,7 @@ export function showExperiment(experiment) {
     remedies.forEach(input => { input.checked = experiment.plan.remedies.includes(input.value); });
   }
   showControls();
+  showPreview();
   showResults(experiment);
 }
 
@@ -40,6 +55,8 @@ form.addEventListener('submit', event => {
   showError(null);
   (isActive() ? request('DELETE', 'experiment') : request('POST', 'experiment', plan)).catch(error => showError(error.message));
 });
+
+form.elements.fault.addEventListener('change', showPreview);
 
 // The second click of a double click would cancel the experiment that the first one started.
 button.addEventListener('click', event => event.detail > 1 && event.preventDefault());

@@ -1,7 +1,7 @@
 import { followState } from './api.js';
 import { showResourceStates } from './commands.js';
 import { byId, icon, setChildren, syncList } from './dom.js';
-import { showExperiment } from './experiment.js';
+import { showExperiment, showSkips } from './experiment.js';
 import './theme.js';
 import { createTopology } from './topology.js';
 
@@ -22,6 +22,9 @@ followState(message => {
   if (message.topologies) {
     syncList(byId('topologies'), message.topologies, createTopology);
     showResourceStates(message.topologies);
+  }
+  if (message.skips) {
+    showSkips(message.skips);
   }
   if (message.experiment) {
     showExperiment(message.experiment);

@@ -26,14 +26,14 @@ function drawOutcome(run) {
   return html('span', { class: `pill outcome-pill ${severity}` }, icon(severity), text);
 }
 
-function getHeadline({ state, headline, topologies }) {
+function getHeadline({ state, headline }) {
   if (state === 'canceling') {
     return { severity: 'neutral', text: 'Canceling: restoring the topologies and cleaning up…' };
   }
   const fallback = {
     running: 'Writing, injecting the fault and waiting for recovery…',
     canceled: 'The experiment was canceled.',
-    completed: topologies.some(row => row.runs.length > 0) ? 'No topology completed the experiment.' : 'Every topology was skipped.',
+    completed: 'No topology completed the experiment.',
   };
   return headline ?? { severity: state === 'completed' ? 'warning' : 'neutral', text: fallback[state] };
 }

@@ -42,6 +42,7 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
 
         var running = await Page.WaitForAsync<ExperimentView>("experiment", one => one.Topologies[1].Runs[1].Target is not null);
         Assert.Contains("no-such-server", running.Topologies[0].Explanation);
+        Assert.Empty(await Page.WaitForAsync<Dictionary<ExperimentFault, SkippedTopology[]>>("skips", _ => true));
         Assert.NotEqual(0, running.Topologies[1].Runs[0].Count(WriteOutcome.Lost));
         Assert.Equal($"1 {MinReplicas.DefaultMaxLagSeconds}, 2 keys", await DescribeAsync("cache-2"));
 
@@ -53,11 +54,36 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
     }
 
     [Fact]
+    public async Task The_preview_follows_the_state_of_the_topologies_and_matches_the_experiment()
+    {
+        var healthy = await WaitForSkipsAsync(skips => skips is [{ Name: "broken" }]);
+        Assert.Contains("no-such-server", healthy[0].Reason);
+
+        await Page.RunAsync("cache-2", "add-latency", new { milliseconds = "1" });
+        var preview = await WaitForSkipsAsync(skips => skips.Length == 2);
+        Assert.Equal(new SkippedTopology("cache", "It already has an injected fault. Heal it first."), preview[1]);
+
+        using var started = await Page.PostAsync(Route, new ExperimentPlan(ExperimentFault.Kill, []));
+        var result = await Page.WaitForAsync<ExperimentView>("experiment", one => one.State == ExperimentState.Completed);
+        await Page.RunAsync("cache-2", "heal");
+        Assert.Equal(preview, result.Topologies.Select(row => new SkippedTopology(row.Name, row.Explanation!)));
+        Assert.Equal(new Headline(Severity.Warning, "Nothing was tested. The experiment skipped broken and cache."), result.Headline);
+        await WaitForSkipsAsync(skips => skips is [{ Name: "broken" }]);
+    }
+
+    [Theory]
+    [InlineData(0, nameof(Severity.Warning), "a lost no acknowledged writes. Not tested: b and c.")]
+    [InlineData(1, nameof(Severity.Error), "a lost acknowledged writes. Not tested: b and c.")]
+    public void The_verdict_names_skipped_topologies_and_is_not_a_pass(int lost, string severity, string text) => Assert.Equal(
+        new Headline(Enum.Parse<Severity>(severity), text),
+        Verdict.GetHeadline([new("a", [CreateRun(Remedy.None, lost)], null), new("b", [], "Skipped."), new("c", [], "Skipped.")]));
+
+    [Fact]
     public void The_verdict_reports_what_was_measured()
     {
         var (lossy, lossless) = (CreateRun(Remedy.None, lost: 3), CreateRun(Remedy.None, lost: 0));
         var profile = LiveProfile.Default;
-        ExperimentRow[] rows = [new("a", [lossy], null), new("b", [lossy], null), new("c", [lossless], null), new("d", [], "Skipped.")];
+        ExperimentRow[] rows = [new("a", [lossy], null), new("b", [lossy], null), new("c", [lossless], null)];
 
         Assert.Equal(new Headline(Severity.Error, "2 of 3 topologies lost acknowledged writes; c lost none."), Verdict.GetHeadline(rows));
         Assert.Equal(new Headline(Severity.Success, "c lost no acknowledged writes."), Verdict.GetHeadline(rows[2..]));
@@ -103,6 +129,10 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
         Target = "a-1",
         Writes = new Dictionary<WriteOutcome, double[]> { [WriteOutcome.Lost] = new double[lost] },
     };
+
+    private async Task<SkippedTopology[]> WaitForSkipsAsync(Func<SkippedTopology[], bool> condition) =>
+        (await Page.WaitForAsync<Dictionary<ExperimentFault, SkippedTopology[]>>(
+            "skips", all => all.TryGetValue(ExperimentFault.Kill, out var skips) && condition(skips)))[ExperimentFault.Kill];
 
     /// <summary>Returns a node's two <c>min-replicas</c> settings and its number of keys.</summary>
     private async Task<string> DescribeAsync(string node)
