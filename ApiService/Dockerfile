@@ -1,11 +1,12 @@
 # Builds the API container image. Run this command from the repository root:
-#   docker build -f ApiService/Dockerfile -t api --build-arg SDK_IMAGE=... .
-# See RaftNode/Dockerfile for details on the image arguments.
-ARG SDK_IMAGE=dotnet/sdk:10.0
-ARG BASE_IMAGE=debian:bookworm-slim
+#   docker build -f ApiService/Dockerfile -t api .
+# See RaftNode/Dockerfile for details on the platform and the build arguments.
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG BASE_IMAGE=docker.io/library/debian:bookworm-slim
 
-FROM ${SDK_IMAGE} AS build
-ARG RUNTIME_IDENTIFIER=linux-x64
+FROM --platform=${BUILDPLATFORM:-linux} ${SDK_IMAGE} AS build
+ARG TARGETARCH
+ARG RUNTIME_IDENTIFIER
 WORKDIR /source
 COPY global.json .editorconfig BannedSymbols.txt Directory.Build.props Directory.Packages.props ./
 COPY Resp Resp
@@ -13,9 +14,12 @@ COPY Shared Shared
 COPY RedisLib RedisLib
 COPY ServiceDefaults ServiceDefaults
 COPY ApiService ApiService
-RUN dotnet publish ApiService -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
+RUN architecture=$(echo "${TARGETARCH:-$(uname -m)}" | sed -e s/amd64/x64/ -e s/x86_64/x64/ -e s/aarch64/arm64/) && \
+    dotnet publish ApiService -c Release -r "${RUNTIME_IDENTIFIER:-linux-$architecture}" --self-contained \
+      -p:RunAnalyzers=false -p:DebugType=none -o /app
 
-FROM ${BASE_IMAGE}
+# Specify the platform, because Podman would otherwise reuse the platform of the previous stage.
+FROM --platform=${TARGETPLATFORM:-linux} ${BASE_IMAGE}
 # TLS connections require both packages. Skip the download if the base image already has them.
 RUN dpkg --status libssl3 ca-certificates >/dev/null 2>&1 || \
     { apt-get update && apt-get install --yes --no-install-recommends libssl3 ca-certificates && rm -rf /var/lib/apt/lists/*; }

@@ -1,20 +1,25 @@
 # Builds the RaftNode container image. Run this command from the repository root:
-#   docker build -f RaftNode/Dockerfile -t raftnode --build-arg SDK_IMAGE=... .
-# The image names omit the registry, so the container engine uses its default. If that registry doesn't host the .NET SDK image,
-# set SDK_IMAGE to a fully qualified image name.
-ARG SDK_IMAGE=dotnet/sdk:10.0
-ARG BASE_IMAGE=debian:bookworm-slim
+#   docker build -f RaftNode/Dockerfile -t raftnode .
+# To build for another architecture, add an option such as --platform linux/amd64.
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG BASE_IMAGE=docker.io/library/debian:bookworm-slim
 
-FROM ${SDK_IMAGE} AS build
-ARG RUNTIME_IDENTIFIER=linux-x64
+# Run the SDK on the build machine's architecture and cross-compile, because .NET is unreliable under emulation.
+# Docker's legacy builder doesn't set the platform arguments, so each of them falls back to the build machine's architecture.
+FROM --platform=${BUILDPLATFORM:-linux} ${SDK_IMAGE} AS build
+ARG TARGETARCH
+ARG RUNTIME_IDENTIFIER
 WORKDIR /source
 COPY global.json .editorconfig BannedSymbols.txt Directory.Build.props Directory.Packages.props ./
 COPY Resp Resp
 COPY Shared Shared
 COPY RaftNode RaftNode
-RUN dotnet publish RaftNode -c Release -r ${RUNTIME_IDENTIFIER} --self-contained -p:RunAnalyzers=false -p:DebugType=none -o /app
+RUN architecture=$(echo "${TARGETARCH:-$(uname -m)}" | sed -e s/amd64/x64/ -e s/x86_64/x64/ -e s/aarch64/arm64/) && \
+    dotnet publish RaftNode -c Release -r "${RUNTIME_IDENTIFIER:-linux-$architecture}" --self-contained \
+      -p:RunAnalyzers=false -p:DebugType=none -o /app
 
-FROM ${BASE_IMAGE}
+# Specify the platform, because Podman would otherwise reuse the platform of the previous stage.
+FROM --platform=${TARGETPLATFORM:-linux} ${BASE_IMAGE}
 # The server requires the OpenSSL library, and the startup script of a published node with TLS requires the openssl command.
 # Backups to cloud storage also require the CA certificates. Skip the download if the base image already has OpenSSL.
 RUN dpkg --status openssl >/dev/null 2>&1 || \

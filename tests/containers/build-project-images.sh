@@ -8,6 +8,7 @@ cd "$(dirname "$0")/../.."
 
 sdk=dotnet-test-sdk:10.0
 base=dotnet-test-base:bookworm
+runtime=linux-$(uname -m | sed -e s/x86_64/x64/ -e s/aarch64/arm64/)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -31,7 +32,7 @@ make_sdk() {
   mkdir -p "$work/sdk" "$work/source"
   git ls-files -z Directory.*.props '*.csproj' | tar --create --null --files-from=- | tar --extract --directory "$work/source"
   for project; do
-    NUGET_PACKAGES="$work/sdk/packages" dotnet restore "$work/source/$project" -r linux-x64 -p:SelfContained=true --verbosity quiet >"$work/restore.log" 2>&1 ||
+    NUGET_PACKAGES="$work/sdk/packages" dotnet restore "$work/source/$project" -r "$runtime" -p:SelfContained=true --verbosity quiet >"$work/restore.log" 2>&1 ||
       { cat "$work/restore.log" >&2; fail "Failed to restore the packages of $project."; }
   done
   cp -r "$(dirname "$(readlink -f "$(command -v dotnet)")")" "$work/sdk/dotnet"
