@@ -1,11 +1,15 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Runs command-line tools such as docker and kubectl. Tests replace this class by registering a subclass as a service.</summary>
 internal class CommandRunner
 {
+    /// <summary>Gets the command of the container runtime that <c>ASPIRE_CONTAINER_RUNTIME</c> selects or that was detected.</summary>
+    public virtual string ContainerCommand => Machine.ContainerRuntime.Command;
+
     /// <summary>Runs a command until it exits or times out.</summary>
     /// <param name="command">The executable, followed by its arguments.</param>
     /// <param name="directory">The working directory, or null to use the current directory.</param>

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>
-/// Runs Docker Compose commands for one project. Container state is queried with the docker CLI, because the output format of Compose
+/// Runs Docker Compose commands for one project. Container state is queried with the engine's CLI, because the output format of Compose
 /// varies between versions.
 /// </summary>
 /// <param name="tools">The helper that runs the commands.</param>
@@ -12,14 +12,13 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <param name="folder">The directory that contains the project's files.</param>
 internal sealed class ComposeProject(DeploymentTools tools, string[] compose, string name, string folder)
 {
-    /// <summary>
-    /// The Go template for <c>docker inspect</c>. The template reads <c>Health</c> with <c>index</c> because that key is missing for
-    /// containers without a health check.
-    /// </summary>
-    private const string InspectFormat = "{{.Id}} {{index .Config.Labels \"com.docker.compose.service\"}} {{.State.Status}} "
-        + "{{with index .State \"Health\"}}{{.Status}}{{else}}none{{end}} {{.State.ExitCode}} {{.RestartCount}}";
-
     public string Name => name;
+
+    private string Engine => tools.Engine.Command;
+
+    /// <summary>Gets the Go template that prints the fields of a <see cref="ComposeContainer"/>.</summary>
+    private string InspectFormat => "{{.Id}} {{index .Config.Labels \"com.docker.compose.service\"}} {{.State.Status}} "
+        + tools.Engine.HealthTemplate + " {{.State.ExitCode}} {{.RestartCount}}";
 
     public Task RunAsync(TimeSpan timeout, params string[] arguments) =>
         tools.RunAsync([.. compose, "--project-name", name, .. arguments], timeout, folder);
@@ -29,7 +28,7 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     {
         var ids = await tools.RunAsync(
         [
-            "docker", "ps", "--all", "--quiet",
+            Engine, "ps", "--all", "--quiet",
             "--filter", $"label=com.docker.compose.project={name}", "--filter", "label=com.docker.compose.oneoff=False",
         ]).ConfigureAwait(false);
         if (ids.Length == 0)
@@ -37,7 +36,7 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
             return [];
         }
 
-        var lines = await tools.RunAsync(["docker", "inspect", "--format", InspectFormat, .. ids]).ConfigureAwait(false);
+        var lines = await tools.RunAsync([Engine, "inspect", "--format", InspectFormat, .. ids]).ConfigureAwait(false);
         return [.. lines.Select(line => line.Split(' ')).Select(fields => new ComposeContainer(
             fields[0], fields[1], fields[2], fields[3], fields[4] != "0", int.Parse(fields[5], CultureInfo.InvariantCulture)))];
     }
@@ -49,13 +48,13 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     /// <summary>Stops and removes containers. Their named volumes are kept.</summary>
     public async Task RemoveAsync(IReadOnlyList<ComposeContainer> containers, TimeSpan timeout)
     {
-        await tools.RunAsync(["docker", "stop", .. containers.Select(container => container.Id)], timeout).ConfigureAwait(false);
-        await tools.RunAsync(["docker", "rm", .. containers.Select(container => container.Id)]).ConfigureAwait(false);
+        await tools.RunAsync([Engine, "stop", .. containers.Select(container => container.Id)], timeout).ConfigureAwait(false);
+        await tools.RunAsync([Engine, "rm", .. containers.Select(container => container.Id)]).ConfigureAwait(false);
     }
 
     /// <summary>Returns the last lines of a container's log, with secrets masked.</summary>
     public async Task<string> ReadLogAsync(ComposeContainer container) => tools.FormatOutput(
-        await tools.TryAsync(["docker", "logs", "--tail", $"{DeploymentTools.MaxOutputLines}", container.Id]).ConfigureAwait(false));
+        await tools.TryAsync([Engine, "logs", "--tail", $"{DeploymentTools.MaxOutputLines}", container.Id]).ConfigureAwait(false));
 }
 
 /// <summary>Represents the state of a container in a Compose project.</summary>

@@ -9,9 +9,6 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 {
     public const string Name = "compose";
 
-    /// <summary>The commands that start Docker Compose, in order of preference.</summary>
-    private static readonly string[][] Commands = [["docker", "compose"], ["docker-compose"]];
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -28,17 +25,27 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     /// <exception cref="DistributedApplicationException">Docker Compose isn't installed.</exception>
     public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context)
     {
-        foreach (var command in Commands)
+        var commands = context.Tools.Engine.ComposeCommands;
+        foreach (var command in commands)
         {
-            if ((await context.Tools.TryAsync([.. command, "version"]).ConfigureAwait(false)).Succeeded)
+            if (await context.Tools.TryAsync([.. command, "version"]).ConfigureAwait(false) is { Succeeded: true } version)
             {
+                // podman-compose doesn't set the labels that identify service containers, and doesn't recreate a single changed service.
+                if (version.Output.Contains("podman-compose version", StringComparison.Ordinal))
+                {
+                    throw new DistributedApplicationException(
+                        $"'{string.Join(' ', command)}' runs podman-compose, which can't update nodes one at a time. Install Docker "
+                        + "Compose, which Podman prefers unless PODMAN_COMPOSE_PROVIDER or containers.conf selects another provider.");
+                }
+
                 var folder = context.GetDirectory(Name);
                 var name = FindProjectName(Path.Combine(folder, ComposeWriter.EnvFile)) ?? context.ApplicationName;
                 return new ComposeTarget(context, new ComposeProject(context.Tools, command, name.ToLowerInvariant(), folder));
             }
         }
 
-        throw new DistributedApplicationException("Couldn't run 'docker compose' or 'docker-compose'. Install Docker Compose.");
+        throw new DistributedApplicationException(
+            $"Couldn't run {string.Join(" or ", commands.Select(command => $"'{string.Join(' ', command)}'"))}. Install Docker Compose.");
     }
 
     public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>

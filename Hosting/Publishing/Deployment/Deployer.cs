@@ -33,7 +33,9 @@ internal static class Deployer
             var values = new DeploymentValues(context, target, application, target.Write(application, log));
             values.LoadIntoConfiguration();
             values.RequireKnownSecrets(await target.FindDeployedAsync(application).ConfigureAwait(false));
-            await new DeploymentImages(context, target).CheckAsync(application).ConfigureAwait(false);
+            var images = new DeploymentImages(context, target);
+            await images.CheckAsync(application).ConfigureAwait(false);
+            await images.ChoosePlatformAsync().ConfigureAwait(false);
         }).ConfigureAwait(false);
     }
 

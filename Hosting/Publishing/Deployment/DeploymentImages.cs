@@ -1,5 +1,9 @@
+using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Publishing.Application;
+
+// Build options are experimental, but they're the only way to get an image's name and to choose its platform.
+#pragma warning disable ASPIREPIPELINES003
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
@@ -11,8 +15,10 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
     /// <summary>The number of image ID digits to use as the tag. This matches the short ID that docker prints.</summary>
     private const int TagLength = 12;
 
-    private const string BuildRaftNode = "RaftNode has no public image. Build the image from a clone of the repository with "
-        + "'docker build -f RaftNode/Dockerfile -t raftnode .'";
+    private string Engine => context.Tools.Engine.Command;
+
+    private string BuildRaftNode => "RaftNode has no public image. Build the image from a clone of the repository with "
+        + $"'{Engine} build -f RaftNode/Dockerfile -t raftnode .'";
 
     private bool NeedsRegistry => target.Kind == PublishingTargets.Kubernetes;
 
@@ -42,12 +48,40 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
         foreach (var topology in application.Topologies.Where(one => one.Topology.Settings.Image is null))
         {
             if (NeedsRegistry
-                || !(await context.Tools.TryAsync(["docker", "image", "inspect", topology.Seeds.Image]).ConfigureAwait(false)).Succeeded)
+                || !(await context.Tools.TryAsync([Engine, "image", "inspect", topology.Seeds.Image]).ConfigureAwait(false)).Succeeded)
             {
                 throw new DistributedApplicationException($"{topology.Topology.Name}: {BuildRaftNode}" + (NeedsRegistry
                     ? ", push it to a registry, and specify it with WithImage or the topology's Image and Tag settings."
                     : ", or specify another image with WithImage or the topology's Image and Tag settings."));
             }
+        }
+    }
+
+    /// <summary>
+    /// Makes Aspire build Arm images if they will run on a local Arm engine. Aspire's default is x64 on every machine, which needs
+    /// emulation there. A platform that the AppHost sets with <c>WithContainerBuildOptions</c> still takes precedence.
+    /// </summary>
+    public async Task ChoosePlatformAsync()
+    {
+        // An app that copies files from another resource's image must have that image's platform, so it keeps the default.
+        var apps = GetResourcesToBuild(context.Model, context.Configuration)
+            .Where(app => !app.HasAnnotationOfType<ContainerFilesDestinationAnnotation>()).ToArray();
+        if (NeedsRegistry || apps.Length == 0
+            || await context.Tools.TryAsync(context.Tools.Engine.ArchitectureCommand).ConfigureAwait(false) is not { Output: "arm64" })
+        {
+            return;
+        }
+
+        foreach (var app in apps)
+        {
+            // Callbacks run in order. Aspire adds its default when it creates a project, and again after it adds a Dockerfile.
+            var annotations = app.Annotations.ToList();
+            var defaults = annotations.FindIndex(
+                annotations.FindLastIndex(one => one is DockerfileBuildAnnotation) + 1,
+                one => one is ContainerBuildOptionsCallbackAnnotation);
+            app.Annotations.Insert(
+                defaults + 1,
+                new ContainerBuildOptionsCallbackAnnotation(options => options.TargetPlatform = ContainerTargetPlatform.LinuxArm64));
         }
     }
 
@@ -76,7 +110,6 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
             return image;
         }
 
-#pragma warning disable ASPIREPIPELINES003 // Build options are experimental.
         var options = new ContainerBuildOptionsCallbackContext(
             app, context.Services, context.Logger, context.CancellationToken, context.ExecutionContext);
         foreach (var annotation in app.Annotations.OfType<ContainerBuildOptionsCallbackAnnotation>())
@@ -85,18 +118,17 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
         }
 
         return $"{options.LocalImageName ?? app.Name}:{options.LocalImageTag ?? "latest"}";
-#pragma warning restore ASPIREPIPELINES003
     }
 
     /// <summary>Pushes an image, using its ID as the tag so that pods restart only when the image has changed.</summary>
     private async Task<string> PushAsync(string local, string repository)
     {
-        var id = await context.Tools.RunAsync(["docker", "image", "inspect", "--format", "{{.Id}}", local]).ConfigureAwait(false);
+        var id = await context.Tools.RunAsync([Engine, "image", "inspect", "--format", "{{.Id}}", local]).ConfigureAwait(false);
         var remote = $"{repository}:{id[0].Split(':')[^1][..TagLength]}";
         await context.ReportAsync($"Pushing {remote}", async () =>
         {
-            await context.Tools.RunAsync(["docker", "tag", local, remote]).ConfigureAwait(false);
-            await context.Tools.RunAsync(["docker", "push", remote], context.Settings.Timeout).ConfigureAwait(false);
+            await context.Tools.RunAsync([Engine, "tag", local, remote]).ConfigureAwait(false);
+            await context.Tools.RunAsync([Engine, "push", remote], context.Settings.Timeout).ConfigureAwait(false);
         }).ConfigureAwait(false);
         return remote;
     }

@@ -13,6 +13,9 @@ internal sealed class DeploymentTools(CommandRunner runner, CancellationToken ca
 
     private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);
 
+    /// <summary>Gets the container engine that stores the built images and runs Compose projects.</summary>
+    public ContainerEngine Engine => new(runner.ContainerCommand);
+
     /// <summary>Registers a secret to mask in command output. The Base64 form, which Kubernetes uses for Secrets, is masked too.</summary>
     public void AddSecret(string value) => _secrets.UnionWith([value, Convert.ToBase64String(Encoding.UTF8.GetBytes(value))]);
 

@@ -48,6 +48,7 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
 
     public override async Task DeployAsync(PublishedApplication application)
     {
+        await DeleteJobsAsync(application).ConfigureAwait(false);
         await Context.ReportAsync(
             $"Applying {Folder} to {Description}",
             () => Context.Tools.RunAsync(Kubectl("apply", "--kustomize", Folder), Context.Settings.Timeout)).ConfigureAwait(false);
@@ -73,6 +74,20 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
     /// <summary>Deletes the specified objects. Foreground deletion makes kubectl wait until their pods are gone too.</summary>
     public override Task RemoveAsync(IReadOnlyList<string> names) =>
         Context.Tools.RunAsync(Kubectl(["delete", "--ignore-not-found", "--cascade=foreground", .. names]), Context.Settings.Timeout);
+
+    /// <summary>
+    /// Deletes the Jobs that remain from the previous deployment. A Job's pod template is immutable, so applying a change would fail, and
+    /// an unchanged Job wouldn't run again.
+    /// </summary>
+    private async Task DeleteJobsAsync(PublishedApplication application)
+    {
+        string[] jobs = [.. application.Services.Where(app => app.IsJob).Select(app => $"job/{app.HostName}")];
+        if (jobs.Length > 0 && await Context.Tools.RunAsync(Kubectl(["get", "--ignore-not-found", "--output=name", .. jobs]))
+            .ConfigureAwait(false) is [_, ..] existing)
+        {
+            await Context.ReportAsync($"Deleting {string.Join(", ", existing)}", () => RemoveAsync(existing)).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>
     /// Deletes the ConfigMaps of earlier deployments, which no pod uses after a rollout. A failure is ignored, because they are harmless.

@@ -11,7 +11,8 @@ namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 internal static class ServiceObjects
 {
     /// <summary>
-    /// The time, in seconds, that a finished Job and its log are retained. A Job can't be deployed and run again until it has been deleted.
+    /// The time, in seconds, that a finished Job and its log are retained. <c>kubectl apply</c> can't change or rerun a Job until it has
+    /// been deleted.
     /// </summary>
     private const int JobTtlSeconds = 100;
 

@@ -85,6 +85,32 @@ public sealed class ComposeDeploymentTests : DeploymentTest
     }
 
     [Fact]
+    public async Task With_Podman_no_command_uses_Docker()
+    {
+        Tools.Engine = "podman";
+        Application += builder => builder.AddRedisRaft("group");
+        Tools.Containers["cache-3"] = "running healthy 0 0";
+
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:cache-password=TopSecret"));
+
+        Assert.All(Tools.Commands, command => Assert.StartsWith("podman ", command, StringComparison.Ordinal));
+        Assert.Contains("podman rm id-cache-3", Tools.Commands);
+        Assert.DoesNotContain(Tools.Commands, command => command.Contains("index .State", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false, "", "Couldn't run 'podman compose'. Install Docker Compose.")]
+    [InlineData(true, "podman-compose version 1.3.0\npodman version 5.4.2", "'podman compose' runs podman-compose")]
+    public async Task Podman_needs_Docker_Compose_as_its_provider(bool succeeds, string version, string expected)
+    {
+        Tools.Engine = "podman";
+        Tools.Replies["podman compose version"] = new(succeeds, version, string.Empty);
+
+        AssertContains(expected, await DeployAsync(Compose));
+        Assert.Empty(Tools.Started);
+    }
+
+    [Fact]
     public async Task Projects_are_built_unless_an_image_is_configured()
     {
         Application += builder => AddProject(builder, "Built");

@@ -22,6 +22,14 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     /// </summary>
     public Dictionary<string, CommandResult> Replies { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Gets or sets the command of the simulated container engine.</summary>
+    public string Engine { get; set; } = "docker";
+
+    public override string ContainerCommand => Engine;
+
+    /// <summary>Gets the resources whose images were built.</summary>
+    public ConcurrentQueue<IResource> Built { get; } = [];
+
     public IReadOnlyCollection<string> Commands => _commands;
 
     /// <summary>Gets the services that were started, with one entry for each <c>up</c> command.</summary>
@@ -45,6 +53,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     public Task BuildImageAsync(IResource resource, CancellationToken cancellationToken = default)
     {
         _commands.Enqueue($"build {resource.Name}");
+        Built.Enqueue(resource);
         return Task.CompletedTask;
     }
 
@@ -59,11 +68,11 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     {
         switch (line.Split(' '))
         {
-            case ["docker", "ps", ..]:
+            case ["docker" or "podman", "ps", ..]:
                 return Success(string.Join('\n', Containers.Keys));
-            case ["docker", "inspect", ..]:
+            case ["docker" or "podman", "inspect", ..]:
                 return Success(string.Join('\n', Containers.Select(one => $"id-{one.Key} {one.Key} {one.Value}")));
-            case ["docker", "image", "inspect", ..]:
+            case ["docker" or "podman", "image", "inspect", ..]:
                 return Success($"sha256:{new string('a', 64)}");
             case ["kubectl", "config", "current-context"]:
                 return Success("current");

@@ -17,6 +17,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         string[] expected =
         [
             "get statefulsets --output=name",
+            "get --ignore-not-found --output=name job/job",
             $"apply --kustomize {Run.GetPath("kubernetes")}",
             "rollout status statefulset/cache --timeout=600s",
             "rollout status statefulset/cache-sentinel --timeout=600s",
@@ -32,6 +33,20 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
             Tools.Commands.Where(command => command != "kubectl config current-context"),
             strict: true);
         Assert.Matches("CACHE_PASSWORD=[A-Za-z0-9]{20}", await File.ReadAllTextAsync(Run.GetPath("kubernetes/cache.env")));
+    }
+
+    [Fact]
+    public async Task A_job_from_the_previous_deployment_is_deleted_before_the_manifests_are_applied()
+    {
+        Application += builder => builder.AddContainer("web", "web")
+            .WaitForCompletion(builder.AddContainer("old", "job")).WaitForCompletion(builder.AddContainer("new", "job"));
+        Tools.Replies["--output=name job/"] = FakeTools.Success("job.batch/old");
+
+        Assert.Empty(await DeployAsync(Kubernetes));
+
+        Assert.Equal(
+            "kubectl --context=current delete --ignore-not-found --cascade=foreground job.batch/old",
+            Tools.Commands.TakeWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)).Last());
     }
 
     [Fact]
@@ -57,10 +72,13 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         AssertContains(expected, await DeployAsync(Kubernetes, "--Parameters:cache-password=TopSecret"));
     }
 
-    [Fact]
-    public async Task A_built_image_needs_a_registry_and_is_tagged_with_its_id()
+    [Theory]
+    [InlineData("docker")]
+    [InlineData("podman")]
+    public async Task A_built_image_needs_a_registry_and_is_tagged_with_its_id(string engine)
     {
         const string image = "registry.example/team/api:aaaaaaaaaaaa";
+        Tools.Engine = engine;
         Application += builder => AddProject(builder, "api");
 
         AssertContains("Set Deployment:Registry", await DeployAsync(Kubernetes));
@@ -68,7 +86,10 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
 
         Assert.Empty(await DeployAsync(Kubernetes, "--Deployment:Registry=registry.example/team/"));
         Assert.Equal(
-            ["build api", "docker image inspect --format {{.Id}} api:latest", $"docker tag api:latest {image}", $"docker push {image}"],
+            [
+                "build api", engine + " image inspect --format {{.Id}} api:latest", $"{engine} tag api:latest {image}",
+                $"{engine} push {image}",
+            ],
             Tools.Commands.Where(command => !command.StartsWith("kubectl", StringComparison.Ordinal)));
         AssertContains(image, await File.ReadAllTextAsync(Run.GetPath("kubernetes/api.yaml")));
     }
