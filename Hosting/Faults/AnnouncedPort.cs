@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using RedisLib;
 using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Shared;
 
 namespace RedisTopologies.Hosting.Faults;
 
@@ -118,6 +119,7 @@ internal sealed class AnnouncedPort : IDisposable
         try
         {
             using var probe = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            SynRetransmission.DisableForLoopback(probe, Target.Host);
             await probe.ConnectAsync(Target.Host, Target.Port, _stopping).ConfigureAwait(false);
             return true;
         }

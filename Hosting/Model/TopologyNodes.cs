@@ -92,6 +92,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         {
             inherited.ForEach(node.Annotations.Add);
             _customizations.ForEach(customize => customize(builder.CreateResourceBuilder(node)));
+            DefaultRegistry.Apply(node);
             if (node is RedisNodeContainerResource container && Created!.Plan.HasForwarder)
             {
                 AddForwarder(builder.CreateResourceBuilder(container), Created.Plan);

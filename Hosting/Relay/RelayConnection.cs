@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using RedisLib;
+using RedisTopologies.Shared;
 
 namespace RedisTopologies.Hosting.Relay;
 
@@ -126,6 +127,7 @@ internal sealed class RelayConnection(Socket caller, TimeProvider time, Cancella
     {
         try
         {
+            SynRetransmission.DisableForLoopback(server, target.Host);
             await server.ConnectAsync(target.Host, target.Port, cancellationToken).ConfigureAwait(false);
             return new NetworkStream(server);
         }

@@ -69,6 +69,9 @@ internal static class RaftNodeImage
         if (GetSourceDirectory(context.ExecutionContext.Services) is { } source)
         {
             WritePaths(context, source, Path.Combine(source, SourceDockerfile));
+            context.Writer.WriteStartObject("args");
+            context.Writer.WriteString("SDK_IMAGE", "mcr.microsoft.com/dotnet/sdk:10.0");
+            context.Writer.WriteEndObject();
         }
         else
         {

@@ -24,7 +24,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateClusterSize(masters, replicasPerMaster);
-        return AddWithRedisImage(builder, new RedisClusterResource(name, masters, replicasPerMaster));
+        return Add(builder, new RedisClusterResource(name, masters, replicasPerMaster));
     }
 
     /// <summary>Runs an <c>AddRedis</c> resource as a Redis Cluster. Clients must support cluster mode.</summary>

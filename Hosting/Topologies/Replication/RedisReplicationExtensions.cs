@@ -18,7 +18,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateReplicationSize(replicas);
-        return AddWithRedisImage(builder, new RedisReplicationResource(name, replicas));
+        return Add(builder, new RedisReplicationResource(name, replicas));
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateSentinelSize(replicas, sentinels);
-        return AddWithRedisImage(builder, new RedisSentinelResource(name, replicas, sentinels));
+        return Add(builder, new RedisSentinelResource(name, replicas, sentinels));
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return AddWithRedisImage(builder, new RedisServerResource(name));
+        return Add(builder, new RedisServerResource(name));
     }
 
     /// <summary>
@@ -33,14 +33,5 @@ public static partial class RedisTopologyBuilderExtensions
         var server = new RaftNodeServerResource(name) { Settings = { Runtime = RedisRuntime.Process } };
         RaftNodeServer.Enable(server.Settings);
         return Add(builder, server);
-    }
-
-    /// <summary>Adds a topology that runs the standard Redis image by default.</summary>
-    private static IResourceBuilder<T> AddWithRedisImage<T>(IDistributedApplicationBuilder builder, T topology)
-        where T : RedisTopologyResource
-    {
-        var resource = Add(builder, topology);
-        topology.NodesInModel?.Configure(node => DefaultRegistry.Apply(node.Resource));
-        return resource;
     }
 }

@@ -42,11 +42,9 @@ public sealed class AzdManifestTests : IDisposable
         Assert.Empty(_project.Prompts);
         Assert.Equal(InRepository("RaftNode/Dockerfile"), _project.GetPath(build["dockerfile"]));
         Assert.Equal(InRepository("."), _project.GetPath(build["context"]));
-        Assert.Null(build["args"]);
-        Assert.Contains(
-            "ARG SDK_IMAGE=mcr.microsoft.com/",
-            await File.ReadAllTextAsync(_project.GetPath(build["dockerfile"])),
-            StringComparison.Ordinal);
+        var (argument, image) = Assert.Single(build["args"]!.AsObject());
+        Assert.Contains($"ARG {argument}=", await File.ReadAllTextAsync(_project.GetPath(build["dockerfile"])), StringComparison.Ordinal);
+        Assert.StartsWith("mcr.microsoft.com/", (string?)image, StringComparison.Ordinal);
     }
 
     [Fact]
