@@ -31,7 +31,7 @@ internal sealed record KeyPair(string Certificate, string Key)
         var request = new CertificateRequest($"CN=Redis topology {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(Host);
-        names.AddDnsName(AnnounceAddresses.GatewayHost);
+        names.AddDnsName($"*.{AnnounceAddresses.ContainerDomain}");
         names.AddDnsName(AnnounceAddresses.ContainerHost);
         names.AddIpAddress(address);
         request.CertificateExtensions.Add(names.Build());

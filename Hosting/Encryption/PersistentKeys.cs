@@ -25,7 +25,7 @@ internal static class PersistentKeys
         var path = Path.Combine(GetDirectory(dataDirectory), $"{Convert.ToHexStringLower(address.GetAddressBytes())}.pem");
         if (File.Exists(path) && TimeProvider.System.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < RenewalAge
             && File.ReadAllText(path).Split("\n\n") is [var certificate, var key]
-            && new KeyPair(certificate, key) is var saved && saved.Matches(AnnounceAddresses.GatewayHost))
+            && new KeyPair(certificate, key) is var saved && saved.Matches(AnnounceAddresses.GetGatewayHost(port: 1)))
         {
             return saved;
         }

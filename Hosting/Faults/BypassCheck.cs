@@ -13,7 +13,8 @@ internal static class BypassCheck
     public static IEnumerable<Link> GetExpectedLinks(TopologyDescription observed, Func<int, string?> findNode)
     {
         var responding = observed.Nodes.Where(node => node.Role != NodeRole.Unknown).ToArray();
-        var masters = observed.Mode == RedisMode.Cluster ? responding.Where(node => node.Role == NodeRole.Master).ToArray() : [];
+        var masters =
+            Array.FindAll(responding, node => observed.Mode == RedisMode.Cluster && node is { Role: NodeRole.Master, Problem: null });
         return
             from node in responding
             from peer in responding
@@ -35,7 +36,12 @@ internal static class BypassCheck
         NetworkFault fault, IReadOnlyList<NetworkFault> active, IEnumerable<Link> expected, IReadOnlyList<Link> relayed) => expected
         .Where(link => link.From is not null && (fault.Affects(link) || fault.Affects(link.Reversed)))
         .Where(link => !NetworkFault.GetRule(active, link).IsHeld && !NetworkFault.GetRule(active, link.Reversed).IsHeld)
-        .Where(link => !relayed.Any(one => one.Touches(link.From!) && one.Touches(link.To!) && (one.CanReplicate || !link.CanReplicate)))
+        .Where(link => !IsRelayed(link, relayed))
         .Cast<Link?>()
         .FirstOrDefault();
+
+    /// <summary>Determines whether a link is among the relayed ones. Either node can open a replication link in a Raft group.</summary>
+    private static bool IsRelayed(Link link, IReadOnlyList<Link> relayed) => link.CanReplicate
+        ? relayed.Contains(link) || relayed.Contains(link.Reversed)
+        : relayed.Any(one => one.From == link.From && one.To == link.To);
 }

@@ -34,8 +34,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
         Func<IRedisNodeResource, NodeAddress> getAnnounced, Func<IRedisNodeResource, NodeAddress> getDirect, CancellationToken stopping)
     {
         var plan = topology.Plan!;
-        IPAddress[] addresses =
-            IPAddress.IsLoopback(plan.AnnounceAddress) ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
+        IPAddress[] addresses = plan.IsOnLoopback ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
             : plan.Decision.IsContainer ? [AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress)]
             : [plan.AnnounceAddress, IPAddress.Loopback];
         var ports = (

@@ -15,6 +15,30 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
     private volatile bool _needsForwarder;
     private string? _state;
 
+    /// <summary>Gets a value indicating whether the container may be running without its forwarder.</summary>
+    public bool IsPending => _needsForwarder
+        && notifications.TryGetCurrentState(resource.Name, out var now) && now.Snapshot.State?.Text != KnownResourceStates.NotStarted;
+
+    /// <summary>Returns the reason that the forwarder would keep a container from working, or null if it can be added.</summary>
+    public static async Task<string?> FindObstacleAsync(IResource container, ForwarderRoutes routes, CancellationToken cancellationToken)
+    {
+        var ownPorts = container.Annotations.OfType<EndpointAnnotation>().Select(endpoint => endpoint.TargetPort);
+        if (routes.Routes.FirstOrDefault(route => ownPorts.Contains(route.Port)) is { } taken)
+        {
+            return $"The container listens on port {taken.Port} itself. Give the topology other ports.";
+        }
+
+        var context = new ContainerRuntimeArgsCallbackContext([], cancellationToken);
+        foreach (var annotation in container.Annotations.OfType<ContainerRuntimeArgsCallbackAnnotation>())
+        {
+            await annotation.Callback(context).ConfigureAwait(false);
+        }
+
+        return context.Args.Any(argument => argument is "--read-only" or "--read-only=true")
+            ? "Its file system is read-only. Remove --read-only, or call WithAnnounceAddress on the topology."
+            : null;
+    }
+
     /// <summary>Records that a new container with the forwarder's files is about to be created.</summary>
     public void OnCreating() => _needsForwarder = true;
 
@@ -29,8 +53,8 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
         }
         else if (_state != previous && _state == KnownResourceStates.Running)
         {
-            // The engine can also restart the container itself.
-            _needsForwarder |= KnownResourceStates.TerminalStates.Contains(previous);
+            // The engine can also restart the container itself. Starting the forwarder a second time has no effect.
+            _needsForwarder = true;
             _ = ReportAsync();
         }
     }

@@ -1,6 +1,5 @@
 using System.Net;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Forwarding;
 
@@ -22,7 +21,7 @@ internal sealed record ForwarderRoutes(IReadOnlyList<Route> Routes, TunnelAddres
             from peer in node.Topology.Nodes
             where tunnel is not null || peer != node
             from port in AnnouncedEndpoints.GetPorts(peer).Values
-            select new Route(plan.AnnounceAddress, port, tunnel is null ? GetHost(peer.Name) : null);
+            select new Route(plan.AnnounceAddress, port, tunnel is null ? Absolute(plan.GetNodeHost(peer.Name)) : null);
         return new([.. routes], tunnel);
     }
 
@@ -30,10 +29,12 @@ internal sealed record ForwarderRoutes(IReadOnlyList<Route> Routes, TunnelAddres
     public static ForwarderRoutes ForClient(IEnumerable<RedisTopologyResource> topologies) => new(
     [
         .. from topology in topologies
-           let isDirect = topology.Plan is { Decision.IsContainer: true, Faults.HasRelay: false }
+           let plan = topology.Plan!
+           let isDirect = plan is { HasForwarder: true, Faults.HasRelay: false }
+           where plan.IsIPv4
            from node in topology.Nodes
            from port in AnnouncedEndpoints.GetClientPorts(node)
-           select new Route(topology.Plan!.AnnounceAddress, port, GetHost(isDirect ? node.Name : AnnounceAddresses.Gateway)),
+           select new Route(plan.AnnounceAddress, port, Absolute(isDirect ? plan.GetNodeHost(node.Name) : plan.GatewayHost)),
     ]);
 
     public static ForwarderRoutes ForGateway(IEnumerable<int> ports, TunnelAddress tunnel) =>
@@ -47,5 +48,5 @@ internal sealed record ForwarderRoutes(IReadOnlyList<Route> Routes, TunnelAddres
         .Append(Tunnel is null ? string.Empty : $"tunnel {Tunnel.Port} {Tunnel.Token}\n"));
 
     /// <summary>Returns an absolute host name, so that a search domain can't resolve a stopped container to another machine.</summary>
-    private static string GetHost(string resource) => $"{AnnounceAddresses.GetContainerHost(resource)}.";
+    private static string Absolute(string host) => $"{host}.";
 }

@@ -19,6 +19,9 @@ internal sealed class Gateway(
     ResourceLoggerService loggers,
     ILoggerFactory loggerFactory) : IDisposable
 {
+    /// <summary>The longest time that a connection waits for the forwarders. It is below the connect timeout of common clients.</summary>
+    private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(4);
+
     private readonly ConcurrentDictionary<IResource, ClientContainer> _clients = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _starting = new(1, 1);
@@ -41,7 +44,8 @@ internal sealed class Gateway(
         var dependencies = await container.GetResourceDependenciesAsync(execution, options, cancellationToken).ConfigureAwait(false);
 
         // Compare names, because several resources outside the model stand for a topology or a node.
-        var names = dependencies.Select(resource => resource.Name).ToHashSet(StringComparer.Ordinal);
+        var names = dependencies.Concat(container.Annotations.OfType<ResourceRelationshipAnnotation>().Select(one => one.Resource))
+            .Select(resource => resource.Name).ToHashSet(StringComparer.Ordinal);
         var used = Resource!.Topologies
             .Where(topology => names.Contains(topology.Name) || topology.Nodes.Any(node => names.Contains(node.Name)))
             .ToArray();
@@ -52,8 +56,15 @@ internal sealed class Gateway(
 
         await StartAsync(cancellationToken).ConfigureAwait(false);
         var logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(container));
+        var routes = ForwarderRoutes.ForClient(used);
+        if (await ClientContainer.FindObstacleAsync(container, routes, cancellationToken).ConfigureAwait(false) is { } obstacle)
+        {
+            HostingLog.ForwarderNotStarted(logger, container.Name, obstacle);
+            return [];
+        }
+
         _clients.GetOrAdd(container, _ => new ClientContainer(container, notifications, logger)).OnCreating();
-        return Forwarder.GetFiles(ForwarderRoutes.ForClient(used));
+        return Forwarder.GetFiles(routes);
     }
 
     /// <summary>Starts the gateway unless it is running, and returns its ports. There are none if the model has no gateway.</summary>
@@ -132,7 +143,8 @@ internal sealed class Gateway(
     private async Task ServeAsync(RelayConnection connection, int port)
     {
         // The caller can be any client, and it can connect before Aspire reports that it is running.
-        await Task.WhenAll(_clients.Values.Select(client => client.TryStartForwarderAsync())).ConfigureAwait(false);
+        Task started = Task.WhenAll(_clients.Values.Where(client => client.IsPending).Select(client => client.TryStartForwarderAsync()));
+        await started.WaitAsync(MaxHold, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_destinations!.TryGetValue(port, out var host))
         {
             await connection.ForwardAsync(new RedisEndpoint(host, port)).ConfigureAwait(false);

@@ -10,8 +10,10 @@ namespace RedisTopologies.Hosting.Forwarding;
 /// <summary>A hidden container through which other containers reach the topologies' ports on the host's loopback address.</summary>
 /// <remarks>It runs only the forwarder, and it starts when a container first needs it. See <see cref="Gateway"/>.</remarks>
 internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topologies)
-    : ContainerResource(AnnounceAddresses.Gateway, Forwarder.Executable)
+    : ContainerResource(ResourceName, Forwarder.Executable)
 {
+    public const string ResourceName = "redis-topologies-gateway";
+
     /// <summary>The name of an empty image that is created locally, so that nothing has to be pulled.</summary>
     private const string Image = "localhost/redis-topologies-gateway";
 
@@ -21,7 +23,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
     private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the topologies that announce a loopback address.</summary>
-    public IReadOnlyList<RedisTopologyResource> Topologies => topologies;
+    public IReadOnlyList<RedisTopologyResource> Topologies { get; } = [.. topologies.Where(topology => topology.Plan!.IsOnLoopback)];
 
     /// <summary>Gets the servers outside the topologies that containers must also reach, such as the source of a migration.</summary>
     public required IReadOnlyList<IResourceWithEndpoints> OtherServers { get; init; }
@@ -31,7 +33,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
     /// <summary>Adds the gateway to the application model, and connects the containers that turn out to use a topology.</summary>
     public void AddTo(IDistributedApplicationBuilder builder, IEnumerable<IResource> containers)
     {
-        builder.AddResource(this)
+        var gateway = builder.AddResource(this)
             .WithImage(Image, Tag)
             .WithImagePullPolicy(ImagePullPolicy.Never)
             .WithArgs(Forwarder.Configuration, "--foreground")
@@ -44,6 +46,11 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
             })
             .WithExplicitStart()
             .WithHidden();
+        foreach (var topology in topologies)
+        {
+            gateway.WithContainerNetworkAlias(topology.Plan!.GatewayHost);
+        }
+
         foreach (var container in containers)
         {
             container.Annotations.Add(new ContainerFileSystemCallbackAnnotation
@@ -59,7 +66,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
     public async Task<Dictionary<int, string>> GetDestinationsAsync(CancellationToken cancellationToken)
     {
         var destinations = new Dictionary<int, string>();
-        foreach (var topology in topologies)
+        foreach (var topology in Topologies)
         {
             foreach (var port in topology.Nodes.SelectMany(AnnouncedEndpoints.GetClientPorts))
             {
@@ -85,10 +92,12 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
 
     /// <summary>Creates the empty image unless it exists.</summary>
     /// <exception cref="DistributedApplicationException">The engine can't create the image.</exception>
-    private static void CreateImage()
+    private void CreateImage()
     {
+        // Read the name from the model, because the AppHost can override the registry of every container.
+        this.TryGetContainerImageName(out var image);
         var engine = Machine.ContainerRuntime.Command;
-        if (ProcessRunner.Run(ImportTimeout, engine, "image", "inspect", $"{Image}:{Tag}").Succeeded)
+        if (ProcessRunner.Run(ImportTimeout, engine, "image", "inspect", image!).Succeeded)
         {
             return;
         }
@@ -96,15 +105,16 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
         var directory = Directory.CreateTempSubdirectory();
         try
         {
-            var archive = Path.Combine(directory.FullName, "image.tar");
-            using (var writer = new TarWriter(File.Create(archive)))
+            // Pass a relative path, because older versions of Podman mistake a Windows path for a URL.
+            const string archive = "image.tar";
+            using (var writer = new TarWriter(File.Create(Path.Combine(directory.FullName, archive))))
             {
                 writer.WriteEntry(new UstarTarEntry(TarEntryType.Directory, Forwarder.Directory[1..]));
             }
 
-            if (ProcessRunner.Run(ImportTimeout, engine, "import", archive, $"{Image}:{Tag}") is { Succeeded: false } result)
+            if (ProcessRunner.RunIn(directory.FullName, ImportTimeout, engine, "import", archive, image!) is { Succeeded: false } result)
             {
-                throw new DistributedApplicationException($"'{engine} import' failed to create the image {Image}:{Tag}: {result.Error}");
+                throw new DistributedApplicationException($"'{engine} import' failed to create the image {image}: {result.Error}");
             }
         }
         finally

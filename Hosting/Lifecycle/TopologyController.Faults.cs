@@ -59,8 +59,7 @@ internal sealed partial class TopologyController
             {
                 throw new DistributedApplicationException(
                     $"The fault wasn't injected, because the connection from {missing.From} to {missing.To} doesn't pass through the relay "
-                    + "and wouldn't be affected. Remove any setting or command that changes the addresses of the nodes, such as "
-                    + "replica-announce-ip or REPLICAOF, and restart them.");
+                    + "and wouldn't be affected. Restart the nodes to undo any command that changed their addresses, such as REPLICAOF.");
             }
 
             await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);

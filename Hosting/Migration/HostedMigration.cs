@@ -101,7 +101,7 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
             Target = await GetOptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
             AddressForTarget = server => gatewayPorts is null || !IsLocal(server) ? server : server with
             {
-                Host = gatewayPorts.Contains(server.Port) ? AnnounceAddresses.GatewayHost : AnnounceAddresses.ContainerHost,
+                Host = gatewayPorts.Contains(server.Port) ? target.Plan!.GatewayHost : AnnounceAddresses.ContainerHost,
             },
             Progress = progress,
         };

@@ -184,6 +184,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         var tunnel = plan.Faults.Tunnels.GetValueOrDefault(node.Resource.Name);
         var command = node.Resource.Entrypoint ?? plan.ContainerCommand;
         node.WithEntrypoint(Forwarder.Executable)
+            .WithContainerNetworkAlias(plan.GetNodeHost(node.Resource.Name))
             .WithArgs(context =>
             {
                 context.Args.Insert(0, Forwarder.Configuration);

@@ -7,7 +7,6 @@ using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Migration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
-using RedisTopologies.Hosting.Runtime;
 using RedisTopologies.Hosting.Tools;
 
 namespace RedisTopologies.Hosting.Model;
@@ -48,13 +47,14 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
         }
 
         RejectSharedPorts(topologies);
-        var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
-        AddGateway(topologies, containers);
-        foreach (var topology in topologies)
+
+        // Subscribing here ensures that this handler runs after those of the AppHost. They can add containers, and AddRedis changes its
+        // endpoint in one if a developer certificate is trusted.
+        eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
-            // AddRedis changes its endpoint in a BeforeStartEvent handler if a developer certificate is trusted.
-            // Subscribing here ensures that this handler runs after that one.
-            eventing.Subscribe<BeforeStartEvent>((_, _) =>
+            var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
+            AddGateway(topologies, containers);
+            foreach (var topology in topologies)
             {
                 topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers.Length > 0);
                 if (topology.Handle is { } handle)
@@ -62,25 +62,21 @@ internal sealed class TopologyPreparation(DistributedApplicationModel model, ILo
                     handle.AddConnectionProperties();
                     HandleEvents.Forward(eventing, topology, handle.Resource);
                 }
+            }
 
-                return Task.CompletedTask;
-            });
-        }
-
+            return Task.CompletedTask;
+        });
         AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
     }
 
     /// <summary>Adds the gateway if a container might have to reach a server on the host's loopback address.</summary>
     private static void AddGateway(RedisTopologyResource[] topologies, IResource[] containers)
     {
-        // The package's own tools are left out of the application if there is no container runtime.
-        containers = Array.FindAll(containers, one => one is not RedisTopologyToolResource || Machine.ContainerRuntime.Error is null);
         var sources = topologies.SelectMany(topology => topology.Annotations.OfType<HostedMigration>()).Select(one => one.Source).ToArray();
-        var local = Array.FindAll(topologies, topology => topology.Plan!.IsOnLoopback);
-        if ((containers.Length > 0 && local.Length > 0)
+        if ((containers.Length > 0 && topologies.Any(topology => topology.Plan!.IsOnLoopback))
             || (sources.Length > 0 && topologies.Any(topology => topology.Plan!.Decision is { IsContainer: true, Error: null })))
         {
-            new GatewayResource(local) { OtherServers = [.. sources.OfType<IResourceWithEndpoints>()] }
+            new GatewayResource(topologies) { OtherServers = [.. sources.OfType<IResourceWithEndpoints>()] }
                 .AddTo(topologies[0].NodesInModel!.Builder, containers);
         }
     }

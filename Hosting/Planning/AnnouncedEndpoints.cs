@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Planning;
 
@@ -46,9 +45,7 @@ internal static class AnnouncedEndpoints
                 TlsEnabled = own.TlsEnabled,
             };
             Allocate(KnownNetworkIdentifiers.LocalhostNetwork, $"{plan.AnnounceAddress}");
-            Allocate(
-                KnownNetworkIdentifiers.DefaultAspireContainerNetwork,
-                plan.IsOnLoopback ? AnnounceAddresses.GatewayHost : $"{plan.AnnounceAddress}");
+            Allocate(KnownNetworkIdentifiers.DefaultAspireContainerNetwork, plan.HostForContainers);
             placeholder.Annotations.Add(endpoint);
 
             void Allocate(NetworkIdentifier network, string host) => endpoint.AllAllocatedEndpoints.AddOrUpdateAllocatedEndpoint(

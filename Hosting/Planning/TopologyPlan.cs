@@ -48,10 +48,19 @@ internal sealed class TopologyPlan
     public IPAddress DirectAddress => Decision.IsContainer && Faults.HasRelay ? IPAddress.Loopback : AnnounceAddress;
 
     /// <summary>Gets a value indicating whether containers need the forwarder and the gateway to reach the announced address.</summary>
-    public bool IsOnLoopback => AnnounceAddress.AddressFamily == AddressFamily.InterNetwork && IPAddress.IsLoopback(AnnounceAddress);
+    public bool IsOnLoopback => IPAddress.IsLoopback(AnnounceAddress);
+
+    /// <summary>Gets a value indicating whether the forwarder can listen on the announced address.</summary>
+    public bool IsIPv4 => AnnounceAddress.AddressFamily == AddressFamily.InterNetwork;
+
+    /// <summary>Gets the host name at which containers reach the gateway. It stays the same as long as the ports do.</summary>
+    public string GatewayHost => AnnounceAddresses.GetGatewayHost(_ports.Values.Min(node => node.Port));
+
+    /// <summary>Gets the host that containers connect to.</summary>
+    public string HostForContainers => IsOnLoopback ? GatewayHost : $"{AnnounceAddress}";
 
     /// <summary>Gets a value indicating whether the nodes are containers that run the forwarder.</summary>
-    public bool HasForwarder => Decision.IsContainer && (Faults.HasRelay || (IsOnLoopback && _ports.Count > 1));
+    public bool HasForwarder => Decision.IsContainer && (Faults.HasRelay || (IsOnLoopback && IsIPv4 && _ports.Count > 1));
 
     /// <summary>Gets the server executable inside the container image.</summary>
     public string ContainerCommand { get; }
@@ -117,6 +126,9 @@ internal sealed class TopologyPlan
 
     /// <summary>Returns the ports that a node announces.</summary>
     public NodePorts GetPorts(string node) => _ports[node];
+
+    /// <summary>Returns the host name at which forwarders reach a container node.</summary>
+    public string GetNodeHost(string node) => AnnounceAddresses.GetNodeHost(_ports[node].Port);
 
     /// <summary>Returns the ports on which a node listens.</summary>
     public NodePorts GetDirectPorts(string node) => Faults.DirectPorts.GetValueOrDefault(node) ?? _ports[node];

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Relay;
 
@@ -33,7 +32,7 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
             hasContainers && !plan.IsOnLoopback ? plan.AnnounceAddress : null);
 
         // An engine publishes a port only on IPv4, and a client that tries ::1 first loses two seconds on Windows.
-        var listensOnIPv6 = plan.RelayPort is not null || (IPAddress.IsLoopback(plan.AnnounceAddress) && !plan.Decision.IsContainer);
+        var listensOnIPv6 = plan.RelayPort is not null || (plan.IsOnLoopback && !plan.Decision.IsContainer);
         var host = listensOnIPv6 ? LocalHost : plan.AnnounceAddress.ToString();
         var endpoints = handle?.Annotations.OfType<EndpointAnnotation>() ?? [];
         foreach (var endpoint in endpoints.Append(topology.PrimaryReference.EndpointAnnotation).ToArray())
@@ -46,10 +45,7 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
 
             (endpoint.UriScheme, endpoint.TlsEnabled, endpoint.TargetPort) = (topology.Scheme, topology.Settings.Tls == true, primary.Port);
             primary.Allocate(endpoint, KnownNetworkIdentifiers.LocalhostNetwork, host);
-            primary.Allocate(
-                endpoint,
-                KnownNetworkIdentifiers.DefaultAspireContainerNetwork,
-                plan.IsOnLoopback ? AnnounceAddresses.GatewayHost : $"{plan.AnnounceAddress}");
+            primary.Allocate(endpoint, KnownNetworkIdentifiers.DefaultAspireContainerNetwork, plan.HostForContainers);
         }
 
         return primary;

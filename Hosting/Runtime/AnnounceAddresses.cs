@@ -13,16 +13,21 @@ internal static class AnnounceAddresses
     /// <summary>The host name that containers use to reach the host under Docker Desktop.</summary>
     public const string ContainerHost = "host.docker.internal";
 
-    /// <summary>The resource name of the container through which other containers reach the ports on the host's loopback address.</summary>
-    public const string Gateway = "redis-topologies-gateway";
+    /// <summary>The domain of the host names on Aspire's container network. The developer certificate is valid for it.</summary>
+    public const string ContainerDomain = "dev.internal";
 
     /// <summary>The name of Docker's default bridge interface on Linux.</summary>
     private const string DockerBridge = "docker0";
 
-    public static string GatewayHost => GetContainerHost(Gateway);
+    /// <summary>Returns the host name of the container node that announces a port.</summary>
+    /// <remarks>
+    /// Resource names can't be used. If any container is persistent, concurrent runs of an AppHost share a network, but never a port.
+    /// </remarks>
+    public static string GetNodeHost(int port) => $"redis-node-{port}.{ContainerDomain}";
 
-    /// <summary>Returns the host name of a container resource on Aspire's container network.</summary>
-    public static string GetContainerHost(string resource) => $"{resource}.dev.internal";
+    /// <summary>Returns the host name of the gateway for the topology that announces a port.</summary>
+    /// <inheritdoc cref="GetNodeHost" path="/remarks"/>
+    public static string GetGatewayHost(int port) => $"redis-gateway-{port}.{ContainerDomain}";
 
     /// <summary>
     /// Returns the host address on which to publish the ports of a container that announces <paramref name="announced"/>.

@@ -14,10 +14,14 @@ internal static class ProcessRunner
         public bool Succeeded => ExitCode == 0;
     }
 
-    public static Result Run(TimeSpan timeout, string command, params string[] arguments)
+    public static Result Run(TimeSpan timeout, string command, params string[] arguments) =>
+        RunIn(directory: null, timeout, command, arguments);
+
+    public static Result RunIn(string? directory, TimeSpan timeout, string command, params string[] arguments)
     {
         var start = new ProcessStartInfo(command, arguments)
         {
+            WorkingDirectory = directory,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,

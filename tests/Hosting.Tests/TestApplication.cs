@@ -124,6 +124,7 @@ internal sealed class TestApplication : IAsyncDisposable
         RedisConnectionString.Parse(Resource<RedisTopologyResource>(topology).Mode, (await ConnectionStringAsync(topology))!) with
         {
             OperationTimeout = TimeSpan.FromMinutes(1),
+            Tls = Resource<RedisTopologyResource>(topology).Tls,
         });
 
     /// <summary>Executes a dashboard command on a resource. Fails the test if the command fails.</summary>

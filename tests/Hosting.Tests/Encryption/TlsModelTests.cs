@@ -1,3 +1,4 @@
+using System.Net;
 using Hosting.Tests.Publishing;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Publishing;
@@ -20,6 +21,22 @@ public sealed class TlsModelTests
             cache.ConnectionStringExpression.ValueExpression);
         Assert.Equal("redis://{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port}", cache.GetConnectionProperty("Uri").ValueExpression);
         Assert.Equal(7500, cache.DataNodes[0].Annotations.OfType<EndpointAnnotation>().Single(endpoint => !endpoint.TlsEnabled).Port);
+    }
+
+    [Fact]
+    public void A_saved_certificate_is_reused_only_if_it_is_valid_for_the_gateway()
+    {
+        using var data = new TemporaryDirectory();
+        var created = PersistentKeys.GetOrCreate(data.Path, IPAddress.Loopback);
+        Assert.Equal(created, PersistentKeys.GetOrCreate(data.Path, IPAddress.Loopback));
+        var localOnly = _builder.AddRedisServer("cache").WithDeveloperCertificate().Resource.FindDeveloperCertificate()!;
+        var file = Directory.GetFiles(PersistentKeys.GetDirectory(data.Path)).Single();
+        File.WriteAllText(file, $"{localOnly.Certificate}\n\n{localOnly.Key}");
+
+        var renewed = PersistentKeys.GetOrCreate(data.Path, IPAddress.Loopback);
+
+        Directory.Delete(PersistentKeys.GetDirectory(data.Path), recursive: true);
+        Assert.True(renewed.Matches("redis-gateway-6379.dev.internal"));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Forwarding;
 using TestServers;
 
 namespace Hosting.Tests.Forwarding;
@@ -56,18 +56,61 @@ public sealed class ClientContainerTests
         });
 
         await AssertSucceedsAsync(application, "other");
-        Assert.Equal(KnownResourceStates.NotStarted, await application.StateAsync(AnnounceAddresses.Gateway));
+        Assert.Equal(KnownResourceStates.NotStarted, await application.StateAsync(GatewayResource.ResourceName));
+    }
+
+    [ContainerFact]
+    public async Task A_read_only_container_that_is_added_late_reaches_the_primary()
+    {
+        await using var application = await TestApplication.StartAsync(builder =>
+        {
+            var cache = builder.AddRedisReplication("cache", replicas: 1).WithTestImage().WithPassword(null);
+            builder.OnBeforeStart((_, _) => Task.FromResult(builder.AddContainer("app", ContainerEngine.Image, ContainerEngine.Tag)
+                .WithContainerRuntimeArgs("--read-only").WithArgs("sh", "-c", WriteKeys).WithReference(cache).WaitFor(cache)));
+            return cache;
+        }, RedisRuntime.Container);
+
+        await AssertSucceedsAsync(application, "app");
+    }
+
+    [ContainerFact]
+    public async Task Two_runs_that_share_a_network_use_their_own_containers()
+    {
+        // A persistent container makes Aspire put all runs of an AppHost on one network.
+        var shared = $"redis-topologies-test-{Guid.NewGuid():N}";
+        async Task<TestApplication> StartAsync() => await TestApplication.StartAsync(builder =>
+        {
+            builder.AddContainer("database", ContainerEngine.Image, ContainerEngine.Tag).WithArgs("sleep", "600")
+                .WithContainerName(shared).WithLifetime(ContainerLifetime.Persistent);
+            var cache = builder.AddRedisCluster("cache", replicasPerMaster: 0).WithTestImage().WithPassword(null);
+            builder.AddContainer("app", ContainerEngine.Image, ContainerEngine.Tag).WithArgs("sh", "-c", WriteKeys)
+                .WithReference(cache).WaitFor(cache);
+            return cache;
+        }, RedisRuntime.Container);
+
+        try
+        {
+            await using var first = await StartAsync();
+            await AssertSucceedsAsync(first, "app");
+            await using var second = await StartAsync();
+            await AssertSucceedsAsync(second, "app");
+        }
+        finally
+        {
+            await ContainerEngine.RunAsync("rm", "--force", shared);
+        }
     }
 
     [NodeContainerTheory]
-    [InlineData(RedisMode.Sentinel, false)]
-    [InlineData(RedisMode.Sentinel, true)]
-    [InlineData(RedisMode.Cluster, true)]
-    public async Task A_Node_client_in_a_container_writes_through_a_failover(RedisMode mode, bool hasFaults)
+    [InlineData(RedisMode.Sentinel, false, false)]
+    [InlineData(RedisMode.Sentinel, true, true)]
+    [InlineData(RedisMode.Cluster, true, false)]
+    public async Task A_Node_client_in_a_container_writes_through_a_failover(RedisMode mode, bool hasFaults, bool tls)
     {
         await using var application = await TestApplication.BeginAsync(builder =>
         {
-            var cache = TestTopologies.Add(builder, mode).WithTestImage().WithRuntime(RedisRuntime.Container).WithFaultInjection(hasFaults);
+            var cache = TestTopologies.Add(builder, mode).WithTestImage().WithRuntime(RedisRuntime.Container).WithFaultInjection(hasFaults)
+                .WithTls(tls);
             builder.AddContainer("app", ContainerEngine.NodeImage, "local").WithReference(cache).WaitFor(cache)
                 .WithBindMount(ContainerEngine.NodeClients, "/app", isReadOnly: true).WithArgs("node", "/app/write.mjs");
         });

@@ -11,12 +11,10 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]
-    public async Task A_container_group_partitions_a_node_and_replaces_a_killed_leader()
+    public async Task A_container_group_replaces_a_killed_leader()
     {
         await using var application = await StartAsync();
         await application.RunAsync("cache-1", "SET", "key", "value");
-        await application.ExecuteAsync("cache-3", "partition");
-        await application.ExecuteAsync("cache-3", "heal");
 
         await application.ExecuteAsync("cache-1", NodeCommands.Kill);
 
@@ -28,6 +26,12 @@ public sealed class RaftContainerTests
         await application.ExecuteAsync("cache-1", "transfer-leader-to-this");
         Assert.Equal("value", (await application.RunAsync("cache-1", "GET", "key")).AsString());
     }
+
+    [RaftNodeContainerFact]
+    public Task A_container_group_replaces_a_leader_that_partitions_itself() => CheckPartitionAsync(hasRelay: false);
+
+    [RaftNodeContainerFact]
+    public Task A_container_group_replaces_a_leader_that_the_relay_partitions() => CheckPartitionAsync(hasRelay: true);
 
     [RaftNodeContainerFact]
     public async Task A_container_can_be_removed_from_the_group_and_added_again()
@@ -55,14 +59,14 @@ public sealed class RaftContainerTests
 
             // Change the announced address between the runs, because the group stores it.
             var address = $"{ContainerEngine.HostAddress ?? IPAddress.Loopback}";
-            await using (var first = await StartAsync(name: "group", persist: nodes => nodes.WithDataVolume().WithAnnounceAddress(address)))
+            await using (var first = await StartAsync(name: "group", configure: raft => raft.WithDataVolume().WithAnnounceAddress(address)))
             {
                 state = first.Resource<RedisTopologyResource>("group").Settings.DataDirectory;
                 await first.RunAsync("group-1", "SET", "key", "value");
                 group = await GetGroupIdAsync(first);
             }
 
-            await using var second = await StartAsync(name: "group", persist: topology => topology.WithDataVolume());
+            await using var second = await StartAsync(name: "group", configure: topology => topology.WithDataVolume());
 
             Assert.Equal(group, await GetGroupIdAsync(second));
             Assert.Equal("value", (await second.RunAsync(await TestTopologies.LeaderAsync(second, "group"), "GET", "key")).AsString());
@@ -83,6 +87,18 @@ public sealed class RaftContainerTests
         }
     }
 
+    private static async Task CheckPartitionAsync(bool hasRelay)
+    {
+        await using var application = await StartAsync(configure: group => group.WithFaultInjection(hasRelay));
+        var leader = await TestTopologies.LeaderAsync(application);
+
+        await application.ExecuteAsync(leader, "partition");
+        await TestServers.Eventually.Is(async () => await TestTopologies.LeaderAsync(application) != leader);
+        await application.ExecuteAsync(leader, "heal");
+
+        await application.WaitForRoleAsync(leader, "follower");
+    }
+
     private static async Task<string> GetGroupIdAsync(TestApplication application) =>
         ReplyFields.ParseInfo(await application.RunAsync("group-1", "RAFT.INFO"))["raft_dbid"];
 
@@ -90,13 +106,13 @@ public sealed class RaftContainerTests
         string name = "cache",
         int spareNodes = 0,
         Func<IResourceBuilder<RedisRaftResource>,
-        IResourceBuilder<RedisRaftResource>>? persist = null) => TestApplication.StartAsync(
+        IResourceBuilder<RedisRaftResource>>? configure = null) => TestApplication.StartAsync(
             builder =>
             {
                 var group = builder.AddRedisRaft(name, nodes: 3, spareNodes)
                     .WithPassword(builder.AddParameter("password", TestApplication.Password, secret: true))
                     .WithImage(ContainerEngine.RaftNodeImage, ContainerEngine.RaftNodeTag);
-                return persist?.Invoke(group) ?? group;
+                return configure?.Invoke(group) ?? group;
             },
             RedisRuntime.Container);
 }
