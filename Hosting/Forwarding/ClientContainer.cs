@@ -10,10 +10,14 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
     /// <summary>The timeout for <c>docker exec</c>, which normally takes a fraction of a second.</summary>
     private static readonly TimeSpan ExecTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>The interval at which a container that has exited is checked, until it runs again or Aspire reports the exit.</summary>
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _gate = new();
     private Task<string?> _attempt = Task.FromResult<string?>(null);
     private volatile bool _needsForwarder;
-    private string? _state;
+    private volatile string? _state;
+    private int _starts;
 
     /// <summary>Gets a value indicating whether the container may be running without its forwarder.</summary>
     public bool IsPending => _needsForwarder
@@ -42,8 +46,8 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
     /// <summary>Records that a new container with the forwarder's files is about to be created.</summary>
     public void OnCreating() => _needsForwarder = true;
 
-    /// <summary>Starts the forwarder when Aspire reports that the container is running. Must not be called concurrently.</summary>
-    public void Follow(CustomResourceSnapshot snapshot)
+    /// <summary>Keeps the forwarder running while Aspire reports that the container is. Must not be called concurrently.</summary>
+    public void Follow(CustomResourceSnapshot snapshot, CancellationToken stopping)
     {
         var previous = _state;
         _state = snapshot.State?.Text;
@@ -53,9 +57,7 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
         }
         else if (_state != previous && _state == KnownResourceStates.Running)
         {
-            // The engine can also restart the container itself. Starting the forwarder a second time has no effect.
-            _needsForwarder = true;
-            _ = ReportAsync();
+            _ = SuperviseAsync(Interlocked.Increment(ref _starts), stopping);
         }
     }
 
@@ -78,13 +80,29 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
         }
     }
 
-    private async Task ReportAsync()
+    /// <summary>Starts the forwarder, and starts it again if the engine restarts the container, which Aspire doesn't report.</summary>
+    private async Task SuperviseAsync(int start, CancellationToken stopping)
     {
-        // A container that has already exited, such as a short job, doesn't need a warning.
-        if (await TryStartForwarderAsync().ConfigureAwait(false) is { } error && await Task.Run(IsRunning).ConfigureAwait(false))
+        while (start == Volatile.Read(ref _starts) && _state == KnownResourceStates.Running)
         {
-            _needsForwarder = false;
-            HostingLog.ForwarderNotStarted(logger, resource.Name, error);
+            // Starting the forwarder a second time has no effect.
+            _needsForwarder = true;
+            if (await TryStartForwarderAsync().ConfigureAwait(false) is null)
+            {
+                await ProcessRunner.WaitAsync(Machine.ContainerRuntime.Command, ["wait", GetContainerName()], stopping)
+                    .ConfigureAwait(false);
+                _needsForwarder |= _state == KnownResourceStates.Running;
+            }
+            else if (await IsRunningAsync().ConfigureAwait(false) && await TryStartForwarderAsync().ConfigureAwait(false) is { } error
+                && await IsRunningAsync().ConfigureAwait(false))
+            {
+                // The container was running both before and after this attempt, so the failure isn't caused by a start or an exit.
+                _needsForwarder = false;
+                HostingLog.ForwarderNotStarted(logger, resource.Name, error);
+                return;
+            }
+
+            await Task.Delay(RestartDelay, TimeProvider.System, stopping).ConfigureAwait(false);
         }
     }
 
@@ -99,7 +117,8 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
         return result.Succeeded ? null : result.Error;
     }
 
-    private bool IsRunning() => RunEngine("inspect", "--format", "{{.State.Running}}", GetContainerName()).Output == "true";
+    private Task<bool> IsRunningAsync() =>
+        Task.Run(() => RunEngine("inspect", "--format", "{{.State.Running}}", GetContainerName()).Output == "true");
 
     private string GetContainerName() => notifications.TryGetCurrentState(resource.Name, out var now) ? now.ResourceId : resource.Name;
 

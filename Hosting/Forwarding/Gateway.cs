@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisTopologies.Hosting.Dashboard;
@@ -17,7 +18,8 @@ internal sealed class Gateway(
     ResourceNotificationService notifications,
     ResourceCommandService commands,
     ResourceLoggerService loggers,
-    ILoggerFactory loggerFactory) : IDisposable
+    ILoggerFactory loggerFactory,
+    IHostApplicationLifetime lifetime) : IDisposable
 {
     /// <summary>The longest time that a connection waits for the forwarders. It is below the connect timeout of common clients.</summary>
     private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(4);
@@ -101,6 +103,12 @@ internal sealed class Gateway(
         _starting.Dispose();
     }
 
+    private static bool IsRunning(ResourceEvent now) => now.Snapshot.State?.Text == KnownResourceStates.Running;
+
+    /// <summary>Determines whether a container has exited. Its state is unknown after it has been removed through the engine.</summary>
+    private static bool HasExited(ResourceEvent now) =>
+        now.Snapshot.State?.Text is "Unknown" || KnownResourceStates.TerminalStates.Contains(now.Snapshot.State?.Text);
+
     private async Task StartContainerAsync(GatewayResource gateway, CancellationToken cancellationToken)
     {
         // The start command has no effect until the orchestrator has reported the resource.
@@ -121,22 +129,42 @@ internal sealed class Gateway(
                 + "Show hidden resources in the dashboard, and check its console log.");
         }
 
-        static bool IsRunning(ResourceEvent now) => now.Snapshot.State?.Text == KnownResourceStates.Running;
-        bool HasSettled(ResourceEvent now) =>
-            IsRunning(now) || (KnownResourceStates.TerminalStates.Contains(now.Snapshot.State?.Text) && now.Snapshot != before.Snapshot);
+        bool HasSettled(ResourceEvent now) => IsRunning(now) || (HasExited(now) && now.Snapshot != before.Snapshot);
     }
 
     private async Task FollowAsync(GatewayResource gateway, CancellationToken stopping)
     {
         using var tunnel = new ForwarderTunnel(gateway.Tunnel, ServeAsync, TimeProvider.System, stopping);
+        var wasRunning = false;
         await foreach (var update in notifications.WatchAsync(stopping).ConfigureAwait(false))
         {
             if (update.Resource == gateway)
             {
                 tunnel.Follow(update.Snapshot);
+                wasRunning |= IsRunning(update);
+                if (wasRunning && HasExited(update) && !lifetime.ApplicationStopping.IsCancellationRequested)
+                {
+                    wasRunning = false;
+                    _ = RestartAsync(lifetime.ApplicationStopping);
+                }
             }
 
-            _clients.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot);
+            _clients.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot, lifetime.ApplicationStopping);
+        }
+    }
+
+    /// <summary>Starts the gateway after it has exited. It is hidden, so the user wouldn't see why the containers can't connect.</summary>
+    private async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        var logger = loggerFactory.CreateLogger(HostingLog.Category);
+        HostingLog.GatewayExited(logger, GatewayResource.ResourceName);
+        try
+        {
+            await StartAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DistributedApplicationException failure)
+        {
+            HostingLog.Failed(logger, GatewayResource.ResourceName, failure.Message);
         }
     }
 

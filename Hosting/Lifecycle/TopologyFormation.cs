@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
@@ -19,6 +20,9 @@ internal sealed class TopologyFormation(
     /// The delay between attempts. Retries are needed because a node doesn't serve commands until it has loaded its data.
     /// </summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The timeout for connecting to the announced address. An address that no machine has never refuses a connection.</summary>
+    private static readonly TimeSpan AddressTimeout = TimeSpan.FromSeconds(3);
 
     private const string FormingState = "Forming";
 
@@ -42,6 +46,7 @@ internal sealed class TopologyFormation(
             {
                 await dashboard.SetStateAsync(FormingState, "forming").ConfigureAwait(false);
                 var start = time.GetTimestamp();
+                await CheckAnnouncedAddressAsync(cancellationToken).ConfigureAwait(false);
                 if (await TryFormAsync(cancellationToken).ConfigureAwait(false))
                 {
                     HostingLog.Formed(logger, topology.Name, time.GetElapsedTime(start).TotalSeconds);
@@ -78,6 +83,29 @@ internal sealed class TopologyFormation(
         cancellationToken.ThrowIfCancellationRequested();
         await (isFormed ? forming : OnNodeExitedAsync(await exited.ConfigureAwait(false), cancellationToken)).ConfigureAwait(false);
         return isFormed;
+    }
+
+    /// <summary>
+    /// Checks that clients can reach the announced address. Behind the fault relay, containers form a topology with any address.
+    /// </summary>
+    private async Task CheckAnnouncedAddressAsync(CancellationToken cancellationToken)
+    {
+        if (topology.Plan is not { HasForwarder: true, IsOnLoopback: false }
+            || dashboard.GetEndpoint(topology.Members[0].Name) is not { } node)
+        {
+            return;
+        }
+
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(node.Host, node.Port, cancellationToken).AsTask().WaitAsync(AddressTimeout, time, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is SocketException or TimeoutException)
+        {
+            throw new RedisAdministrationException($"This machine can't connect to {node}.", failure);
+        }
     }
 
     private async Task OnNodeExitedAsync(string reason, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Hosting.Runtime;
 
-/// <summary>Runs a short-lived command with a timeout and captures its output.</summary>
+/// <summary>Runs commands, such as those of the container engine, and captures their output.</summary>
 internal static class ProcessRunner
 {
     /// <summary>
@@ -47,6 +47,22 @@ internal static class ProcessRunner
         catch (Win32Exception)
         {
             return new(null, string.Empty, $"{command} is not installed");
+        }
+    }
+
+    /// <summary>Runs a command that prints little and has no time limit. Canceling the token kills it.</summary>
+    public static async Task WaitAsync(string command, string[] arguments, CancellationToken cancellationToken)
+    {
+        using var process = Process.Start(new ProcessStartInfo(command, arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+        })!;
+        var killing = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
+        await using (killing.ConfigureAwait(false))
+        {
+            await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
 

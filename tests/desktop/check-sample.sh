@@ -100,6 +100,14 @@ stop() {
   wait_until 30 'The removal of the containers and temporary volumes' is_clean
 }
 
+check_unreachable_address() {
+  dev RunAnalyzers=false "$repository/run" --Topologies:Enabled=master-replica --Topologies:Defaults:AnnounceAddress=192.168.77.99 >$log 2>&1 &
+  apphost=$!
+  wait_until 120 'A report of the unreachable address' grep -q 'The nodes announce 192.168.77.99' $log
+  if grep -q '^Ready' $log; then fail 'A topology that announces an unreachable address became ready.'; fi
+  stop
+}
+
 start
 for _ in $(seq "$experiments"); do check_experiment; done
 if [ "$NETWORK" = online ]; then
@@ -107,3 +115,4 @@ if [ "$NETWORK" = online ]; then
   check_address_change
 fi
 stop
+if [ "$NETWORK" = offline ]; then check_unreachable_address; fi

@@ -60,6 +60,39 @@ public sealed class ClientContainerTests
     }
 
     [ContainerFact]
+    public async Task A_container_keeps_working_after_the_engine_restarts_it_or_removes_the_gateway()
+    {
+        await using var application = await TestApplication.StartAsync(builder =>
+        {
+            var cache = builder.AddRedisCluster("cache", replicasPerMaster: 0).WithTestImage().WithPassword(null);
+            builder.AddContainer("app", ContainerEngine.Image, ContainerEngine.Tag)
+                .WithArgs("sh", "-c", $"while sleep 0.2; do ({WriteKeys}); done").WithReference(cache).WaitFor(cache);
+            return cache;
+        }, RedisRuntime.Container);
+        await using var redis = await application.ConnectAsync("cache");
+
+        async Task AssertWritesAsync()
+        {
+            // The first change can come from a round that had already started.
+            for (var change = 0; change < 2; change++)
+            {
+                var before = (await redis.ReadAsync($"key:{Keys}")).Text;
+                await Eventually.Is(async () => (await redis.ReadAsync($"key:{Keys}")).Text != before, Timeout);
+            }
+        }
+
+        async Task<string> GetIdAsync(string name) => await application.WaitForPropertyAsync(name, "container.id", id => id is not null);
+
+        await AssertWritesAsync();
+        await ContainerEngine.RunAsync("restart", "-t", "0", await GetIdAsync("app"));
+        await AssertWritesAsync();
+        await ContainerEngine.RunAsync("kill", await GetIdAsync(GatewayResource.ResourceName));
+        await AssertWritesAsync();
+        await ContainerEngine.RunAsync("rm", "--force", await GetIdAsync(GatewayResource.ResourceName));
+        await AssertWritesAsync();
+    }
+
+    [ContainerFact]
     public async Task A_read_only_container_that_is_added_late_reaches_the_primary()
     {
         await using var application = await TestApplication.StartAsync(builder =>
