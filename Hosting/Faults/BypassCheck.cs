@@ -1,4 +1,3 @@
-using RedisLib;
 using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Faults;
@@ -13,8 +12,9 @@ internal static class BypassCheck
     public static IEnumerable<Link> GetExpectedLinks(TopologyDescription observed, Func<int, string?> findNode)
     {
         var responding = observed.Nodes.Where(node => node.Role != NodeRole.Unknown).ToArray();
-        var masters =
-            Array.FindAll(responding, node => observed.Mode == RedisMode.Cluster && node is { Role: NodeRole.Master, Problem: null });
+
+        // Masters that serve slots are connected to each other.
+        var masters = Array.FindAll(responding, node => node is { Role: NodeRole.Master, Slots.Count: > 0, Problem: null });
         return
             from node in responding
             from peer in responding

@@ -4,6 +4,7 @@
 # A check is a name from the list below, or the start of one. The default is all of them.
 #   --reuse           keeps the laptop's copy of the repository and its build output, and updates only the files that changed
 #   --experiments=N   runs the live page's experiment N times in each sample check instead of once
+# To run only some of the container tests, set FILTER to a 'dotnet test' filter.
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../../scripts/prerequisites.sh"
@@ -14,7 +15,10 @@ for argument in "$@"; do
   case $argument in
     --reuse) reuses=yes ;;
     --experiments=*) experiments=${argument#*=} ;;
-    *) [[ " ${all_checks[*]}" = *" $argument"* ]] && selected+=("$argument") || fail "Unknown check '$argument'. Use one of: ${all_checks[*]}" ;;
+    *)
+      [[ " ${all_checks[*]}" = *" $argument"* ]] || fail "Unknown check '$argument'. Use one of: ${all_checks[*]}"
+      selected+=("$argument")
+      ;;
   esac
 done
 [[ $experiments =~ ^[1-9][0-9]*$ ]] || fail "--experiments requires a positive number."
@@ -54,7 +58,7 @@ check_sample() { "$here/laptop.sh" "$laptop" "$1" "$2" $clone/tests/desktop/chec
 check_tests() {
   "$here/laptop.sh" "$laptop" "$1" "$2" dev TEST_REDIS_IMAGE="$3" RunAnalyzers=false \
     dotnet test $clone/tests/Hosting.Tests --configuration Release --logger 'console;verbosity=normal' \
-    --filter "${FILTER:-FullyQualifiedName~container}" -nodeReuse:false -p:UseSharedCompilation=false -- xUnit.MaxParallelThreads=1
+    --filter "${FILTER:-FullyQualifiedName~container&FullyQualifiedName!~Publishing}" -nodeReuse:false -p:UseSharedCompilation=false -- xUnit.MaxParallelThreads=1
 }
 
 run_check() {

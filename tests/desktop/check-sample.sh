@@ -50,8 +50,8 @@ check_experiment() {
   call_page experiment --json '{"fault":"isolate","remedies":[]}' >/dev/null || fail "The experiment didn't start."
   wait_until 120 'The end of the experiment' has_finished
   local lost
-  lost=$(jq --compact-output '[.experiment.topologies[] | {(.name): (.runs[0] | select(.state == "completed") | .writes.lost | length)}] | add' \
-    /tmp/state)
+  lost=$(jq --compact-output '.experiment.topologies
+    | map({(.name): (.runs[0] | select(.state == "completed") | .writes.lost | length)}) | add' /tmp/state)
   echo "Lost writes: $lost"
   jq --exit-status '.["master-replica"] > 0 and .sentinel > 0 and .cluster > 0 and .raft == 0' <<<"$lost" >/dev/null ||
     fail "Unexpected verdict: $(jq --compact-output '[.experiment.topologies[].explanation]' /tmp/state)"
@@ -101,7 +101,8 @@ stop() {
 }
 
 check_unreachable_address() {
-  dev RunAnalyzers=false "$repository/run" --Topologies:Enabled=master-replica --Topologies:Defaults:AnnounceAddress=192.168.77.99 >$log 2>&1 &
+  dev RunAnalyzers=false "$repository/run" --Topologies:Enabled=master-replica \
+    --Topologies:Defaults:AnnounceAddress=192.168.77.99 >$log 2>&1 &
   apphost=$!
   wait_until 120 'A report of the unreachable address' grep -q 'The nodes announce 192.168.77.99' $log
   if grep -q '^Ready' $log; then fail 'A topology that announces an unreachable address became ready.'; fi

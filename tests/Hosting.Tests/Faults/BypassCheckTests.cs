@@ -43,7 +43,7 @@ public sealed class BypassCheckTests
         new("127.0.0.1", port),
         master is null ? NodeRole.Master : NodeRole.Replica,
         master is null ? null : new RedisEndpoint("127.0.0.1", master.Value),
-        [],
+        [new(port, port)],
         problem);
 
     private static Link? FindMissing(NetworkFault fault, Link[] relayed, NodeDescription? replica = null, NetworkFault? active = null)
