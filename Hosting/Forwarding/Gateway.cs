@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Forwarding;
 /// <summary>Connects containers to the topologies that announce a loopback address.</summary>
 /// <remarks>
 /// A container receives the gateway's host name in its connection string. The nodes then redirect it to the loopback address, where its
-/// own forwarder listens. The gateway holds each connection until that forwarder is running, so a redirection is never refused.
+/// own forwarder listens. The gateway holds each connection until that forwarder is running, so that a redirection succeeds.
 /// </remarks>
 internal sealed class Gateway(
     DistributedApplicationModel model,
