@@ -46,7 +46,7 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
     /// <summary>Records that a new container with the forwarder's files is about to be created.</summary>
     public void OnCreating() => _needsForwarder = true;
 
-    /// <summary>Keeps the forwarder running while Aspire reports that the container is. Must not be called concurrently.</summary>
+    /// <summary>Handles a state change, and starts the forwarder when the container is running. Must not be called concurrently.</summary>
     public void Follow(CustomResourceSnapshot snapshot, CancellationToken stopping)
     {
         var previous = _state;

@@ -22,7 +22,7 @@ internal sealed class ForwarderTunnel(
     /// <summary>The number of idle connections. A node connects to several peers at once, and each new one takes milliseconds.</summary>
     private const int IdleConnections = 4;
 
-    /// <summary>The delay after a failed attempt, which means that the container is starting or has just exited.</summary>
+    /// <summary>The delay before reconnecting. Connections fail while the container is starting or after it has exited.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private static readonly byte[] Acknowledgment = [(byte)'+'];

@@ -45,7 +45,7 @@ internal sealed class Gateway(
         };
         var dependencies = await container.GetResourceDependenciesAsync(execution, options, cancellationToken).ConfigureAwait(false);
 
-        // Compare names, because several resources outside the model stand for a topology or a node.
+        // Compare names, because a reference can point to a placeholder resource that has the topology's or node's name.
         var names = dependencies.Concat(container.Annotations.OfType<ResourceRelationshipAnnotation>().Select(one => one.Resource))
             .Select(resource => resource.Name).ToHashSet(StringComparer.Ordinal);
         var used = Resource!.Topologies

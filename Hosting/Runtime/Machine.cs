@@ -58,7 +58,7 @@ internal static class Machine
         var errors = new List<string>();
         foreach (var command in candidates)
         {
-            // Podman without a remote service evaluates a template only if all of its fields are the server's.
+            // Request only server fields from Podman. Local Podman fails on a template that also has client fields.
             var format = Path.GetFileNameWithoutExtension(command) == "podman"
                 ? "{{.Server.Version}} {{.Server.OsArch}}"
                 : "{{.Client.Version}} {{.Server.Arch}} {{.Server.Os}}";

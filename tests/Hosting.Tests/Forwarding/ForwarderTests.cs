@@ -123,7 +123,7 @@ public sealed class ForwarderTests : IDisposable
 
     private Process Run(params string[] arguments)
     {
-        // Copy the file in another process. A process that this one starts meanwhile would inherit the open file, and make it busy.
+        // Let the shell copy the executable. If this process wrote it, a concurrent fork could keep it open and cause ETXTBSY.
         var executable = Path.Combine(_directory.Path, $"forwarder-{_processes.Count}");
         var source = Forwarder.Extract(Emulator is not null || RuntimeInformation.OSArchitecture == Architecture.Arm64);
         var script = $"install \"$1\" \"$0\" && shift && exec {Emulator} \"$0\" \"$@\"";
