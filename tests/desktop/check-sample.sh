@@ -76,10 +76,10 @@ check_neighbor() {
 check_address_change() {
   local round topology writes=0
   wait_until 60 'A healthy application' is_healthy
-  for round in $(seq 60); do
+  for round in $(seq 150); do
     case $round in
-      10) ip address flush dev wlan0 ;;
-      25) ip address add 192.168.78.20/24 dev wlan0 && ip route add default via 192.168.78.1 ;;
+      25) ip address flush dev wlan0 ;;
+      75) ip address add 192.168.78.20/24 dev wlan0 && ip route add default via 192.168.78.1 ;;
     esac
     for topology in master-replica sentinel cluster raft; do
       curl --silent --fail --max-time 2 --output /dev/null "$api/$topology/cache" --json "{\"key\":\"key-$round\",\"value\":\"1\"}" ||
@@ -87,7 +87,6 @@ check_address_change() {
       writes=$((writes + 1))
     done
     is_healthy || fail "The application became unhealthy in round $round."
-    sleep 0.1
   done
   echo "All $writes writes succeeded during the address change."
 }

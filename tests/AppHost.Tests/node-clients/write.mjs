@@ -17,5 +17,4 @@ for (;;) {
   for (const key of ["a", "b", "c"]) {
     await client.incr(key);
   }
-  await new Promise((resolve) => setTimeout(resolve, 20));
 }

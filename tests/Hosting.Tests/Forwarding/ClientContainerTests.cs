@@ -41,7 +41,7 @@ public sealed class ClientContainerTests
         await using var application = await TestApplication.BeginAsync(builder => builder.AddRedisCluster("cache", replicasPerMaster: 0)
             .WithTestImage().WithRuntime(RedisRuntime.Container).WithFaultInjection()
             .WithRedisInsight(tool => tool.WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithImageRegistry(null)
-                .WithArgs("sh", "-c", $"{variables}; until ({WriteKeys}); do sleep 1; done")));
+                .WithArgs("sh", "-c", $"{variables}; until ({WriteKeys}); do :; done")));
 
         await AssertSucceedsAsync(application, "redis-insight");
     }
@@ -66,7 +66,7 @@ public sealed class ClientContainerTests
         {
             var cache = builder.AddRedisCluster("cache", replicasPerMaster: 0).WithTestImage().WithPassword(null);
             builder.AddContainer("app", ContainerEngine.Image, ContainerEngine.Tag)
-                .WithArgs("sh", "-c", $"while sleep 0.2; do ({WriteKeys}); done").WithReference(cache).WaitFor(cache);
+                .WithArgs("sh", "-c", $"while true; do ({WriteKeys}); done").WithReference(cache).WaitFor(cache);
             return cache;
         }, RedisRuntime.Container);
         await using var redis = await application.ConnectAsync("cache");
