@@ -89,7 +89,8 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
             _needsForwarder = true;
             if (await TryStartForwarderAsync().ConfigureAwait(false) is null)
             {
-                await ProcessRunner.WaitAsync(Machine.ContainerRuntime.Command, ["wait", GetContainerName()], stopping)
+                // The engine's own wait command can miss a fast restart.
+                await ProcessRunner.WaitAsync(Machine.ContainerRuntime.Command, [.. GetExecArguments(), "--wait"], stopping)
                     .ConfigureAwait(false);
                 _needsForwarder |= _state == KnownResourceStates.Running;
             }
@@ -108,14 +109,18 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
 
     private string? Exec()
     {
-        var result = RunEngine("exec", GetContainerName(), Forwarder.Executable, Forwarder.Configuration);
-        if (result.Succeeded)
+        // A container stays pending until it is supervised. The orchestrator starts it again if it exits before it is seen running.
+        var isSupervised = _state == KnownResourceStates.Running;
+        var result = RunEngine(GetExecArguments());
+        if (result.Succeeded && isSupervised)
         {
             _needsForwarder = false;
         }
 
         return result.Succeeded ? null : result.Error;
     }
+
+    private string[] GetExecArguments() => ["exec", GetContainerName(), Forwarder.Executable, Forwarder.Configuration];
 
     private Task<bool> IsRunningAsync() =>
         Task.Run(() => RunEngine("inspect", "--format", "{{.State.Running}}", GetContainerName()).Output == "true");

@@ -3,6 +3,7 @@
 //   forwarder FILE COMMAND...     forwards in the background, and replaces itself with the command
 //   forwarder FILE                forwards in the background, and exits as soon as the ports are open
 //   forwarder FILE --foreground   forwards until it receives SIGTERM
+//   forwarder FILE --wait         exits as soon as no forwarder is running, or after MAX_WAIT_SECONDS
 //
 // Each line of FILE is one of the following:
 //
@@ -44,6 +45,7 @@ enum {
     TOKEN_BYTES = 32,
     CONNECT_TIMEOUT_SECONDS = 5,    // Also limits each step of the tunnel handshake.
     TUNNEL_TIMEOUT_SECONDS = 10,    // The AppHost opens the tunnel only after the engine reports that the container is running.
+    MAX_WAIT_SECONDS = 600,         // Ends a wait that an AppHost left behind in a persistent container.
     ACCEPT_RETRY_MICROSECONDS = 100 * 1000,
 };
 
@@ -273,13 +275,18 @@ static void exit_on_signal(int number) {
 
 int main(int count, char **arguments) {
     if (count < 2) {
-        fprintf(stderr, "Usage: forwarder FILE [--foreground | COMMAND...]\nSource: %s\n", source_hash);
+        fprintf(stderr, "Usage: forwarder FILE [--foreground | --wait | COMMAND...]\nSource: %s\n", source_hash);
         return 2;
     }
 
     FILE *file = fopen(arguments[1], "re");
     if (!file) {
         fail("open", arguments[1]);
+    }
+
+    if (count == 3 && strcmp(arguments[2], "--wait") == 0) {
+        alarm(MAX_WAIT_SECONDS);
+        return flock(fileno(file), LOCK_SH) != 0;
     }
 
     // The background process keeps this lock, so starting the forwarder twice has no effect.

@@ -96,6 +96,23 @@ public sealed class ForwarderTests : IDisposable
         Assert.Contains($"can't listen on port {_port}", await other.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_wait_lasts_until_no_forwarder_is_running()
+    {
+        await StartAsync(new ForwarderRoutes([new(Front, _port, "127.0.0.1")]));
+        var waiting = Run("forwarder.conf", "--wait");
+
+        // The kernel marks a process that is blocked on a lock with an arrow.
+        await Eventually.Is(() => File.ReadLines("/proc/locks")
+            .Any(line => line.Contains("->", StringComparison.Ordinal) && line.Contains($" {waiting.Id} ", StringComparison.Ordinal)));
+        _processes[0].Kill();
+        await waiting.WaitForExitAsync(_timeout.Token);
+        var late = Run("forwarder.conf", "--wait");
+        await late.WaitForExitAsync(_timeout.Token);
+
+        Assert.Equal((0, 0), (waiting.ExitCode, late.ExitCode));
+    }
+
     public void Dispose()
     {
         foreach (var process in _processes)
