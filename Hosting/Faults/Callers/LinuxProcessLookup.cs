@@ -22,26 +22,31 @@ internal sealed partial class LinuxProcessLookup(RedisTopologyResource topology,
     private const int MaxReplyBytes = 1024;
     private const int InodeOffset = 84;
 
-    internal override Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local) =>
-        Task.FromResult(FindInode(remote, local) is > 0 and var inode
-            ? candidates.FirstOrDefault(process => Owns(process, $"socket:[{inode}]"))
-            : null);
+    private readonly SharedListing<ILookup<string?, string>> _owners = new(processes => processes
+        .SelectMany(ListOpenFiles, (process, file) => (Process: process, File: file))
+        .ToLookup(one => one.File, one => one.Process));
 
-    /// <summary>Determines whether a process or a descendant holds a socket. A node's executable can be a wrapper script.</summary>
-    private static bool Owns(string process, string socket)
+    internal override async Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local) =>
+        FindInode(remote, local) is > 0 and var inode
+            ? (await _owners.GetAsync(candidates).ConfigureAwait(false))[$"socket:[{inode}]"].FirstOrDefault(candidates.Contains)
+            : null;
+
+    /// <summary>Lists the files that a process or a descendant has open. A node's executable can be a wrapper script.</summary>
+    private static List<string?> ListOpenFiles(string process)
     {
+        List<string?> files = [];
         try
         {
-            var children = $"/proc/{process}/task/{process}/children";
-            return Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Any(path => ReadLink(path) == socket)
-                || (File.Exists(children)
-                    && File.ReadAllText(children).Split(' ', StringSplitOptions.RemoveEmptyEntries).Any(child => Owns(child, socket)));
+            files.AddRange(Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Select(ReadLink));
+            files.AddRange(File.ReadAllText($"/proc/{process}/task/{process}/children")
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries).SelectMany(ListOpenFiles));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The process has exited.
-            return false;
+            // The process has exited, or the kernel doesn't list children.
         }
+
+        return files;
     }
 
     private static string? ReadLink(string path)

@@ -10,10 +10,7 @@ internal sealed class PortableProcessLookup(RedisTopologyResource topology, Reso
     /// <summary>The timeout for listing the connections, which normally takes a fraction of a second.</summary>
     private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _gate = new();
-    private readonly HashSet<string> _nextCandidates = new(StringComparer.Ordinal);
-    private Task _current = Task.CompletedTask;
-    private Task<ILookup<(int From, int To), string>>? _next;
+    private readonly SharedListing<ILookup<(int From, int To), string>> _connections = new(List);
 
     /// <summary>Parses the output of <c>lsof -F n</c>, and returns the process IDs, keyed by the two ports of their connections.</summary>
     internal static ILookup<(int From, int To), string> ParseLsof(string output) => (
@@ -32,35 +29,17 @@ internal sealed class PortableProcessLookup(RedisTopologyResource topology, Reso
     internal override async Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local) =>
         candidates.Count == 0
             ? null
-            : (await ListAsync(candidates).ConfigureAwait(false))[(remote.Port, local.Port)].FirstOrDefault(candidates.Contains);
+            : (await _connections.GetAsync(candidates).ConfigureAwait(false))[(remote.Port, local.Port)].FirstOrDefault(candidates.Contains);
 
     private static int ParsePort(string address) =>
         int.TryParse(address.AsSpan(address.LastIndexOf(':') + 1), provider: null, out var port) ? port : 0;
 
-    /// <summary>Lists the connections of processes. Concurrent callers share one listing, which starts after their calls.</summary>
-    private Task<ILookup<(int From, int To), string>> ListAsync(IReadOnlyCollection<string> candidates)
+    private static ILookup<(int From, int To), string> List(string[] processes)
     {
-        lock (_gate)
-        {
-            _nextCandidates.UnionWith(candidates);
-            _next ??= _current.ContinueWith(_ => List(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            return _next;
-        }
-    }
-
-    private ILookup<(int From, int To), string> List()
-    {
-        string processes;
-        lock (_gate)
-        {
-            (_current, _next, processes) = (_next!, null, string.Join(',', _nextCandidates));
-            _nextCandidates.Clear();
-        }
-
         // lsof exits with 1 if a process has exited or has no connections, so only a missing exit code is a failure.
         var result = OperatingSystem.IsWindows()
             ? ProcessRunner.Run(ListTimeout, "netstat", "-ano")
-            : ProcessRunner.Run(ListTimeout, "lsof", "-nPw", "-a", "-p", processes, "-iTCP", "-Fn");
+            : ProcessRunner.Run(ListTimeout, "lsof", "-nPw", "-a", "-p", string.Join(',', processes), "-iTCP", "-Fn");
         return result.ExitCode is null ? throw new IOException($"{result.Error}.")
             : OperatingSystem.IsWindows() ? ParseNetstat(result.Output)
             : ParseLsof(result.Output);
