@@ -19,7 +19,7 @@ internal sealed record LinkRule
     public TimeSpan Delay { get; init; }
 
     /// <summary>
-    /// Gets a value indicating whether delayed bytes are discarded when the sender closes the connection, as if they had never been sent.
+    /// Gets a value indicating whether queued bytes are discarded when the sender closes the connection, as if they had never been sent.
     /// </summary>
     public bool DiscardsOnClose { get; init; }
 

@@ -23,21 +23,28 @@ internal sealed class PrimaryLocator(
 
     private readonly ConcurrentDictionary<RedisEndpoint, Lazy<Task<NodeConnection>>> _connections = new();
 
-    /// <summary>Locates the primary and returns a function that updates the relay's route accordingly.</summary>
-    public async Task<Func<RelayRoute, RelayRoute>> LocateAsync(CancellationToken cancellationToken)
+    /// <summary>Gets the node that clients should use according to the latest observation, or null if there is none.</summary>
+    /// <remarks>A topology that was retired by a migration has no primary, but any of its nodes can still serve reads.</remarks>
+    public RedisEndpoint? LastObserved => latest() switch
     {
-        if (latest() is not { } last)
+        { } last when topology.IsRetired && last.Nodes.FirstOrDefault(node => node.Role == NodeRole.Replica) is { } reader =>
+            reader.Endpoint,
+        { Masters: [var primary] } => primary,
+        _ => null,
+    };
+
+    /// <summary>Locates the primary and returns a function that updates the relay's route accordingly.</summary>
+    /// <param name="target">The node that the relay currently forwards to, or null.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task<Func<RelayRoute, RelayRoute>> LocateAsync(RedisEndpoint? target, CancellationToken cancellationToken)
+    {
+        if (latest() is null)
         {
             return route => route;
         }
 
-        // A topology that was retired by a migration has no primary, but any of its nodes can still serve reads.
-        if (topology.IsRetired && last.Nodes.FirstOrDefault(node => node.Role == NodeRole.Replica) is { } reader)
-        {
-            return route => route.To(reader.Endpoint);
-        }
-
-        if (last.Masters is [var primary] && await IsPrimaryAsync(primary, cancellationToken).ConfigureAwait(false))
+        var expected = LastObserved;
+        if (expected is { } primary && (topology.IsRetired || await IsPrimaryAsync(primary, cancellationToken).ConfigureAwait(false)))
         {
             return route => route.To(primary);
         }
@@ -45,6 +52,14 @@ internal sealed class PrimaryLocator(
         try
         {
             var observed = await observe(cancellationToken).ConfigureAwait(false);
+            if (observed.Masters is [] && (expected ?? target) is { } last
+                && observed.Nodes.Any(node => node.Endpoint == last && node.Role == NodeRole.Unknown)
+                && await TryExecuteAsync(last, Role, waitToConnect: false, cancellationToken).ConfigureAwait(false) is { IsRejected: true })
+            {
+                // The node is running, and no other has replaced it. A client may need to reach it, for example to send SCRIPT KILL.
+                return route => route.To(last);
+            }
+
             return route => route.After(observed);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
@@ -75,11 +90,13 @@ internal sealed class PrimaryLocator(
     }
 
     private async Task<bool> IsPrimaryAsync(RedisEndpoint node, CancellationToken cancellationToken) =>
-        (await TryExecuteAsync(node, Role, waitToConnect: false, cancellationToken).ConfigureAwait(false)).AsArray() is [var role, ..]
+        (await TryExecuteAsync(node, Role, waitToConnect: false, cancellationToken).ConfigureAwait(false)).Reply.AsArray() is [var role, ..]
         && role.AsString() == "master";
 
-    /// <summary>Sends a command to a node and returns the reply, or a RESP null if the command failed.</summary>
-    private async Task<RespValue> TryExecuteAsync(
+    /// <summary>
+    /// Sends a command to a node. Returns the reply, which is a RESP null after any failure, and whether the node replied with an error.
+    /// </summary>
+    private async Task<(RespValue Reply, bool IsRejected)> TryExecuteAsync(
         RedisEndpoint node, RedisCommand command, bool waitToConnect, CancellationToken cancellationToken)
     {
         try
@@ -90,11 +107,12 @@ internal sealed class PrimaryLocator(
                 await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
             }
 
-            return await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+            return (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), false);
         }
-        catch (RedisException)
+        catch (RedisException failure)
         {
-            return RespValue.Null;
+            // An error during the handshake is the inner exception of a connection failure.
+            return (RespValue.Null, failure.GetBaseException() is RedisServerException);
         }
     }
 }

@@ -14,9 +14,12 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The maximum time that a new client waits for a primary to become available. Failovers normally take less than five seconds.
+    /// The maximum time that a new client waits for a responsive primary. Failovers normally take less than five seconds.
     /// </summary>
     private static readonly TimeSpan PrimaryTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>The rule for requests that wait for a primary. They are discarded if the client gives up.</summary>
+    private static readonly LinkRule Waiting = LinkRule.Held with { DiscardsOnClose = true };
 
     private readonly Lock _gate = new();
     private readonly Dictionary<RelayConnection, RedisEndpoint> _clients = [];
@@ -71,7 +74,7 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
 
     private static void Apply(RelayConnection client, RelayAction action)
     {
-        client.Requests.Rule = action == RelayAction.Forward ? LinkRule.Open : LinkRule.Held;
+        client.Requests.Rule = action == RelayAction.Forward ? LinkRule.Open : Waiting;
         if (action == RelayAction.Close)
         {
             client.Close();
@@ -96,20 +99,19 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
 
     private async Task ServeAsync(RelayConnection client, CancellationToken cancellationToken)
     {
-        if (await FindPrimaryAsync(cancellationToken).ConfigureAwait(false) is not { } node)
-        {
-            return;
-        }
+        var expected = _route.Target ?? locator.LastObserved;
+        await CheckAsync(cancellationToken).ConfigureAwait(false);
 
-        lock (_gate)
+        // A client that has given up looks the same as one that has only finished sending. While the expected primary is available, both
+        // reach it, as they would over a direct connection. Otherwise, neither does.
+        if (_route is not { AcceptsClients: true } route || route.Target != expected)
         {
-            _clients.Add(client, node);
-            Apply(client, _route.ActionFor(node));
+            client.Requests.Rule = Waiting;
         }
 
         try
         {
-            await client.ForwardAsync(node).ConfigureAwait(false);
+            await client.ForwardAsync(token => AssignPrimaryAsync(client, token)).ConfigureAwait(false);
         }
         finally
         {
@@ -129,25 +131,37 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
             {
                 await CheckAsync(cancellationToken).ConfigureAwait(false);
             }
+            else if (locator.LastObserved is { } primary)
+            {
+                // Remember the primary, because it may be too busy to report its role when the next client arrives.
+                Update(route => listener.HasConnections ? route : route.To(primary));
+            }
         }
     }
 
-    private async Task<RedisEndpoint?> FindPrimaryAsync(CancellationToken cancellationToken)
+    /// <summary>Waits for a primary, and applies the route to the client from then on. Returns null if there is no primary.</summary>
+    private async Task<RedisEndpoint?> AssignPrimaryAsync(RelayConnection client, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        await CheckAsync(cancellationToken).ConfigureAwait(false);
-        while (time.GetElapsedTime(start) < PrimaryTimeout)
+        while (!_route.AcceptsClients && time.GetElapsedTime(start) < PrimaryTimeout)
         {
-            if (_route is { AcceptsClients: true, Target: { } primary })
-            {
-                await locator.PrepareAsync(primary, cancellationToken).ConfigureAwait(false);
-                return primary;
-            }
-
             await Task.Delay(CheckInterval, time, cancellationToken).ConfigureAwait(false);
         }
 
-        return null;
+        // If no node has replaced an unresponsive primary by now, the client waits for that primary under its own timeout.
+        if (_route.Target is not { } primary)
+        {
+            return null;
+        }
+
+        await locator.PrepareAsync(primary, cancellationToken).ConfigureAwait(false);
+        lock (_gate)
+        {
+            _clients.Add(client, primary);
+            Apply(client, _route.ActionFor(primary));
+        }
+
+        return primary;
     }
 
     /// <summary>
@@ -162,7 +176,7 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
         {
             if (Interlocked.CompareExchange(ref _checksStarted, startedBefore + 1, startedBefore) == startedBefore)
             {
-                Update(await locator.LocateAsync(cancellationToken).ConfigureAwait(false));
+                Update(await locator.LocateAsync(_route.Target, cancellationToken).ConfigureAwait(false));
             }
         }
         finally

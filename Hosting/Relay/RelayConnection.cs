@@ -51,12 +51,19 @@ internal sealed class RelayConnection(Socket caller, TimeProvider time, Cancella
     /// <summary>Connects to the server and forwards traffic until the connection ends.</summary>
     /// <param name="target">The address of the server.</param>
     /// <param name="tls">The means to decrypt the traffic, or null to forward it as is.</param>
-    public async Task ForwardAsync(RedisEndpoint target, TlsTerminator? tls = null)
+    public Task ForwardAsync(RedisEndpoint target, TlsTerminator? tls = null) =>
+        ForwardAsync(_ => Task.FromResult<RedisEndpoint?>(target), tls);
+
+    /// <summary>Waits for a server, connects to it, and forwards traffic until the connection ends.</summary>
+    /// <remarks>If a direction is held at the start, a caller that closes the connection while it waits never reaches the server.</remarks>
+    /// <param name="findServer">Returns the address of the server, or null to close the connection.</param>
+    /// <param name="tls">The means to decrypt the traffic, or null to forward it as is.</param>
+    public async Task ForwardAsync(Func<CancellationToken, Task<RedisEndpoint?>> findServer, TlsTerminator? tls = null)
     {
         using var closing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using var server = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         List<Task> running = [];
-        var forwarding = ForwardAsync(server, target, tls, running, closing.Token);
+        var forwarding = ForwardAsync(server, findServer, tls, running, closing.Token);
         if (await Task.WhenAny(forwarding, _closed.Task).ConfigureAwait(false) == forwarding && forwarding.IsFaulted)
         {
             _isReset = true;
@@ -82,7 +89,11 @@ internal sealed class RelayConnection(Socket caller, TimeProvider time, Cancella
     }
 
     private async Task ForwardAsync(
-        Socket server, RedisEndpoint target, TlsTerminator? tls, List<Task> running, CancellationToken cancellationToken)
+        Socket server,
+        Func<CancellationToken, Task<RedisEndpoint?>> findServer,
+        TlsTerminator? tls,
+        List<Task> running,
+        CancellationToken cancellationToken)
     {
         T Track<T>(T task)
             where T : Task
@@ -97,13 +108,21 @@ internal sealed class RelayConnection(Socket caller, TimeProvider time, Cancella
         var reading = Track(Requests.ReadAsync(callerStream, cancellationToken));
 
         // A TCP handshake needs both directions. If the caller gives up first, the server never sees the connection.
-        var released = Track(Task.WhenAll(
-            Requests.WaitUntilReleasedAsync(cancellationToken), Replies.WaitUntilReleasedAsync(cancellationToken)));
-        var full = released.IsCompleted ? released : Track(Requests.WaitUntilFullAsync(cancellationToken));
-        if (await Task.WhenAny(released, reading, full).ConfigureAwait(false) != released)
+        var isHeld = Requests.Rule.IsHeld || Replies.Rule.IsHeld;
+        var released = Track(WaitForServerAsync(findServer, cancellationToken));
+        if (isHeld)
         {
-            // A full pipe can't detect that the caller has given up, so every retry would hold another queue until the fault ends.
-            _isReset |= full.IsCompleted;
+            var full = Track(Requests.WaitUntilFullAsync(cancellationToken));
+            if (await Task.WhenAny(reading, full, released).ConfigureAwait(false) != released)
+            {
+                // A full pipe can't detect that the caller has given up, so every retry would hold another queue until the release.
+                _isReset |= full.IsCompleted;
+                return;
+            }
+        }
+
+        if (await released.ConfigureAwait(false) is not { } target)
+        {
             return;
         }
 
@@ -121,6 +140,19 @@ internal sealed class RelayConnection(Socket caller, TimeProvider time, Cancella
         }
 
         await replies.ConfigureAwait(false);
+    }
+
+    private async Task<RedisEndpoint?> WaitForServerAsync(
+        Func<CancellationToken, Task<RedisEndpoint?>> findServer, CancellationToken cancellationToken)
+    {
+        var target = await findServer(cancellationToken).ConfigureAwait(false);
+        if (target is not null)
+        {
+            await Task.WhenAll(Requests.WaitUntilReleasedAsync(cancellationToken), Replies.WaitUntilReleasedAsync(cancellationToken))
+                .ConfigureAwait(false);
+        }
+
+        return target;
     }
 
     private async Task<Stream> ConnectAsync(Socket server, RedisEndpoint target, CancellationToken cancellationToken)

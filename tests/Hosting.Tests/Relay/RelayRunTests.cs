@@ -1,3 +1,6 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisLib;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.Commands;
@@ -60,20 +63,55 @@ public sealed class RelayRunTests
     [Fact]
     public async Task The_relay_forwards_large_values_and_replies_to_a_half_closed_connection()
     {
-        await using var application = await TestApplication.BeginAsync(builder =>
-            TestTopologies.Upgrade(builder.AddRedis("cache").WithPassword(null), RedisMode.MasterReplica));
-        await application.WaitUntilHealthyAsync("cache");
+        await using var application = await StartWithoutPasswordAsync();
         var value = string.Concat(Enumerable.Range(0, 500_000));
 
-        using var client = new System.Net.Sockets.TcpClient();
-        await client.ConnectAsync("localhost", application.Resource<RedisTopologyResource>("cache").Primary!.Port);
-        var stream = client.GetStream();
-        await stream.WriteAsync(System.Text.Encoding.ASCII.GetBytes($"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${value.Length}\r\n{value}\r\n"));
-        client.Client.Shutdown(System.Net.Sockets.SocketShutdown.Send);
-        using var reader = new StreamReader(stream);
+        using var reader = await SendAsync(application, $"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${value.Length}\r\n{value}", closes: true);
 
         Assert.Equal("+OK\r\n", await reader.ReadToEndAsync(application.Deadline));
         Assert.Equal(value, (await application.RunAsync("cache-1", "GET", "k")).AsString());
+    }
+
+    [Theory]
+    [InlineData(NodeCommands.Kill)]
+    [InlineData(NodeCommands.Pause)]
+    public async Task A_request_is_discarded_if_its_client_gives_up_while_there_is_no_primary(string fault)
+    {
+        await using var application = await StartWithoutPasswordAsync();
+        await application.ExecuteAsync("cache-1", fault);
+        await application.WaitForAsync("cache", snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);
+
+        using var patient = await SendAsync(application, "INCR patient");
+        (await SendAsync(application, "INCR abandoned")).Dispose();
+        await application.ExecuteAsync("cache", "force-fail-over");
+
+        Assert.Equal(":1", await patient.ReadLineAsync(application.Deadline));
+        using var later = await SendAsync(application, "EXISTS abandoned");
+        Assert.Equal(":0", await later.ReadLineAsync(application.Deadline));
+    }
+
+    [Fact]
+    public async Task A_client_reaches_a_primary_that_rejects_the_relay()
+    {
+        await using var application = await StartWithoutPasswordAsync();
+
+        // A busy server rejects almost every command. Connect directly, so that the relay hasn't served a client yet.
+        var port = application.Resource<RedisTopologyResource>("cache").Plan!.GetPorts("cache-1").Port;
+        using var script = await SendAsync(application, "CONFIG SET lua-time-limit 1\r\nEVAL 'while true do end' 0", port);
+        await application.WaitForAsync("cache", snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);
+        await AssertPassesAtOnceAsync("SCRIPT KILL");
+
+        using var change = await SendAsync(application, "CONFIG SET requirepass changed\r\nCLIENT KILL TYPE normal", port);
+        Assert.Equal("+OK", await change.ReadLineAsync(application.Deadline));
+        await change.ReadLineAsync(application.Deadline);
+        await AssertPassesAtOnceAsync("AUTH changed");
+
+        // The relay drops a half-closed connection that has to wait for a primary.
+        Task AssertPassesAtOnceAsync(string request) => Eventually.Is(async () =>
+        {
+            using var client = await SendAsync(application, request, closes: true);
+            return await client.ReadLineAsync(application.Deadline) == "+OK";
+        }, Timeout);
     }
 
     [ContainerTheory]
@@ -102,6 +140,29 @@ public sealed class RelayRunTests
             builder => TestTopologies.Upgrade(builder.AddRedis("cache"), mode).AsTopology().WithTls(tls));
         await application.WaitUntilHealthyAsync("cache");
         return application;
+    }
+
+    private static async Task<TestApplication> StartWithoutPasswordAsync()
+    {
+        var application = await TestApplication.BeginAsync(builder =>
+            TestTopologies.Upgrade(builder.AddRedis("cache").WithPassword(null), RedisMode.MasterReplica));
+        await application.WaitUntilHealthyAsync("cache");
+        return application;
+    }
+
+    /// <summary>Sends a request on a new connection, to the relay by default, and returns a reader that owns the connection.</summary>
+    private static async Task<StreamReader> SendAsync(TestApplication application, string request, int? port = null, bool closes = false)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync("localhost", port ?? application.Resource<RedisTopologyResource>("cache").Primary!.Port);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{request}\r\n"));
+        if (closes)
+        {
+            socket.Shutdown(SocketShutdown.Send);
+        }
+
+        return new StreamReader(stream);
     }
 
     /// <summary>Increments the counter and retries if the connection is lost, as most clients do. An error reply fails the test.</summary>
