@@ -43,11 +43,19 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
 
         await nodes.RunAsync(target, CreateFailoverCommand(isForced), cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
+        var isAnnounced = false;
         await AdministeredNodes.PollAsync(
             async token =>
             {
                 var seen = await ReadAsync(token).ConfigureAwait(false);
                 var problem = ClusterFailover.GetPendingReason(seen, myself.Id, oldMaster.Id);
+                if (!isAnnounced && (problem is null || seen.Any(report => report.Endpoint == target && report.SlotCount > 0)))
+                {
+                    // Notify clients as soon as the replica is promoted. The old master can take much longer to synchronize with it.
+                    isAnnounced = true;
+                    await FailoverAnnouncement.PublishAsync(nodes, target, token).ConfigureAwait(false);
+                }
+
                 if (problem is not null && attempt.HasPassed)
                 {
                     // Retry the failover, and check again whether it must be forced, because the old master may have recovered.
@@ -63,7 +71,6 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             AdministeredNodes.FailoverTimeout,
             $"failover to {target}",
             cancellationToken).ConfigureAwait(false);
-        await FailoverAnnouncement.PublishAsync(nodes, target, cancellationToken).ConfigureAwait(false);
         var oldEndpoint = oldMaster.Endpoint ?? reports.FirstOrDefault(report => report.Myself?.Id == oldMaster.Id)?.Endpoint ?? target;
         nodes.Logger.FailedOver(ModeNames.Of(RedisMode.Cluster), oldEndpoint, target);
         return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced);
