@@ -12,6 +12,7 @@ COPY global.json .editorconfig BannedSymbols.txt Directory.Build.props Directory
 COPY Resp Resp
 COPY Shared Shared
 COPY RedisLib RedisLib
+COPY HealthChecks HealthChecks
 COPY ServiceDefaults ServiceDefaults
 COPY ApiService ApiService
 RUN architecture=$(echo "${TARGETARCH:-$(uname -m)}" | sed -e s/amd64/x64/ -e s/x86_64/x64/ -e s/aarch64/arm64/) && \

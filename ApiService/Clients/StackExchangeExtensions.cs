@@ -62,10 +62,8 @@ internal static class StackExchangeExtensions
             name,
             settings =>
             {
-                // Connect lazily so that an unavailable topology doesn't prevent startup. This service provides its own health checks and
-                // tracing.
+                // Connect lazily so that an unavailable topology doesn't prevent startup. This service provides its own tracing.
                 settings.DisableAutoActivation = true;
-                settings.DisableHealthChecks = true;
                 settings.DisableTracing = true;
 
                 // StackExchange.Redis can't parse URLs, so pass only the endpoints. The URL's other settings are applied below.
@@ -75,6 +73,9 @@ internal static class StackExchangeExtensions
                     : text;
             },
             client => Configure(client, options));
+
+        // Aspire's own health check would fail whenever a replica is down.
+        builder.Services.AddRedisPrimaryHealthChecks();
         builder.Services.AddKeyedSingleton(name, (services, _) => Create(services, options));
     }
 

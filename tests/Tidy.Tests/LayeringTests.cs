@@ -14,7 +14,8 @@ public sealed class LayeringTests
         ["RedisLib.Resp"] = [],
         ["RedisLib"] = ["RedisLib.Resp"],
         ["ServiceDefaults"] = [],
-        ["ApiService"] = ["RedisLib", "ServiceDefaults"],
+        ["HealthChecks"] = [],
+        ["ApiService"] = ["HealthChecks", "RedisLib", "ServiceDefaults"],
         // Hosting references RaftNode only to bundle the executable, and doesn't use its types.
         ["Hosting"] = ["RedisLib", "RaftNode"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],

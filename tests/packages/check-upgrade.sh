@@ -190,6 +190,8 @@ survive() {
       expect_value "$app" "$key"
     done
   done
+  # After a kill, the former primary is still down.
+  wait_for $max_outage 'a healthy api' request GET api health
 }
 
 # check EXPRESSION EVENT...: starts the solution with the expression, writes the initial keys and then triggers each event.

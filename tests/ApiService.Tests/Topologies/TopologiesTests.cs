@@ -52,8 +52,10 @@ public abstract class TopologiesTests(Support.Topologies topologies, string clie
         var health = await _api.GetAsync("/health");
 
         Assert.Equal("Healthy", health.GetProperty("status").GetString());
+        string[] names = ["cluster", "master-replica", "raft", "sentinel"];
+        var clientChecks = client == "StackExchange" ? names.Select(name => $"StackExchange.Redis_{name}") : [];
         Assert.Equal(
-            ["cluster", "master-replica", "raft", "self", "sentinel"],
+            clientChecks.Concat(names).Append("self").Order(StringComparer.Ordinal),
             health.GetProperty("checks").EnumerateArray().Select(check => check.GetProperty("name").GetString()!)
                 .Order(StringComparer.Ordinal));
     }
