@@ -118,7 +118,7 @@ public sealed record WriteReport
 
     private static TimelineEvent[] CreateEvent(TimeSpan? time, string description) => time is { } at ? [new(at, description)] : [];
 
-    private List<string> DescribeViolations()
+    internal List<string> DescribeViolations()
     {
         (string Name, IReadOnlyList<int> Ids)[] kinds =
         [
