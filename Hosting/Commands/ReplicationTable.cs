@@ -11,7 +11,7 @@ internal sealed class ReplicationTable() : NodeTable("show-replication", "Show r
 
     public static ReplicationTable Instance { get; } = new();
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.DataNodes;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) => RedisCommand.Create("INFO", "replication");
 

@@ -13,7 +13,7 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
 {
     private static readonly string[] Columns = ["node", "role", "master", "slots", "flags", "link"];
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.DataNodes;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) => ClusterNodesReply.Command;
 
