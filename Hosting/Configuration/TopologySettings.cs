@@ -139,6 +139,10 @@ internal sealed class TopologySettings
         .. Backup is null ? [] : new KeyValuePair<string, string>[] { new(PublishedBackup.Setting, Backup.Location) },
     ];
 
+    /// <summary>Returns the last value of a <see cref="Configuration"/> setting, unquoted and in lowercase, or null.</summary>
+    public string? GetConfigurationValue(string key) => Configuration
+        .FindLast(line => string.Equals(line.Key, key, StringComparison.OrdinalIgnoreCase)).Value?.Trim('"', '\'').ToLowerInvariant();
+
     public bool PersistsData => DataDirectory is not null;
 
     /// <summary>

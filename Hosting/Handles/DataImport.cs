@@ -230,8 +230,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             : null;
     }
 
-    private string? GetSetting(string key) => topology.Settings.Configuration
-        .FindLast(line => string.Equals(line.Key, key, StringComparison.OrdinalIgnoreCase)).Value?.Trim('"', '\'').ToLowerInvariant();
+    private string? GetSetting(string key) => topology.Settings.GetConfigurationValue(key);
 
     private bool FirstNodeHasData() => FirstNodeVolume is { } volume
         ? ContainerVolume.Exists(volume) && Volume(volume).List($"{AofDirectory}/*").Length > 0

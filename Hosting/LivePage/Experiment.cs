@@ -8,6 +8,8 @@ namespace RedisTopologies.Hosting.LivePage;
 /// <summary>Injects one fault into all topologies at once, and repeats it on each topology with the selected remedies.</summary>
 internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
 {
+    private const string NoReplica = "It has no replica that could take over.";
+
     private readonly Fault _fault = plan.CreateFault();
     private readonly ConcurrentDictionary<(RedisTopologyResource, Remedy), RunView> _runs = new();
     private readonly Dictionary<string, string> _skipReasons =
@@ -38,7 +40,7 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
     private static string? GetSkipReason(RedisTopologyResource topology, Fault fault, IServiceProvider services)
     {
         var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        return !topology.Shape.HasReplicas ? "It has no replica that could take over."
+        return !topology.Shape.HasReplicas ? NoReplica
             : topology.StartProblem is { } problem ? $"It can't run on this machine: {problem.TrimEnd('.')}."
             : fault.Definition.Network is not null && controller.Faults.UnavailableReason is { } reason ? reason
             : topology.IsRetired ? "It was retired by a migration."
@@ -46,6 +48,7 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
             : controller.Faults.Active.Count > 0 ? "It already has an injected fault. Heal it first."
             : controller.Description is not { } description ? "It isn't running."
             : description.Health != TopologyHealth.Healthy ? $"It isn't healthy: {description.ProblemText.TrimEnd('.')}."
+            : description.Nodes.Count(node => node.Role == NodeRole.Replica) < description.Masters.Count ? NoReplica
             : null;
     }
 
@@ -57,7 +60,7 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
         }
 
         RunView[] runs = [.. plan.GetRuns(topology).Select(remedy => _runs.GetValueOrDefault((topology, remedy)) ?? new RunView(remedy))];
-        return new ExperimentRow(topology.Name, runs, Verdict.Explain(plan.Fault, topology.LiveProfile, runs));
+        return new ExperimentRow(topology.Name, runs, Explanation.Create(plan.Fault, topology.LiveProfile, runs));
     }
 
     private async Task RunAsync(RedisTopologyResource topology, CancellationToken canceled, CancellationToken stopping)
@@ -70,13 +73,8 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
             try
             {
                 canceled.ThrowIfCancellationRequested();
-                var report = await new ExperimentRun(topology, services, _fault, remedy)
+                _runs[key] = await new ExperimentRun(topology, services, _fault, remedy)
                     .RunAsync(snapshot => _runs[key] = RunView.Create(remedy, snapshot), canceled, stopping).ConfigureAwait(false);
-                _runs[key] = RunView.Create(remedy, report) with
-                {
-                    KeptMaster = topology.AsyncReplicasPerMaster > 0
-                        && controller.GetNodeDescription(report.Target!)?.Role == NodeRole.Master,
-                };
             }
             catch (OperationCanceledException) when (canceled.IsCancellationRequested)
             {

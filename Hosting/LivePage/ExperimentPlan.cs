@@ -24,7 +24,9 @@ internal enum Remedy
 internal sealed record ExperimentPlan(ExperimentFault Fault, IReadOnlyList<Remedy> Remedies)
 {
     /// <summary>The replication lag before a kill. At 50 writes a second, about ten writes are then in transit.</summary>
-    private static readonly TimeSpan Lag = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan Lag = TimeSpan.FromMilliseconds(200);
+
+    public static bool RestartsPrimary(ExperimentFault fault) => fault is ExperimentFault.Kill or ExperimentFault.KillWithLag;
 
     public Fault CreateFault() => Fault switch
     {
@@ -37,5 +39,5 @@ internal sealed record ExperimentPlan(ExperimentFault Fault, IReadOnlyList<Remed
 
     /// <summary>Returns the runs for a topology in order. The remedies apply only to asynchronous replication.</summary>
     public IReadOnlyList<Remedy> GetRuns(RedisTopologyResource topology) =>
-        topology.AsyncReplicasPerMaster > 0 ? [.. Remedies.Append(Remedy.None).Distinct().Order()] : [Remedy.None];
+        topology.LiveProfile.IsAsynchronous ? [.. Remedies.Append(Remedy.None).Distinct().Order()] : [Remedy.None];
 }

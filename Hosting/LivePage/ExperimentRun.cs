@@ -14,8 +14,8 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
     /// <summary>The TTL of the list, in case the AppHost is killed. It is several times the duration of the slowest possible run.</summary>
     private static readonly TimeSpan KeyLifetime = TimeSpan.FromMinutes(15);
 
-    /// <summary>The timeout for deleting the list on one node. It allows for a busy machine.</summary>
-    private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>The timeout for a command that is sent to one node. It allows for a busy machine.</summary>
+    private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The time that persistent nodes get to recover when the AppHost stops. It allows for a promotion, a resume and a demotion.
@@ -24,32 +24,41 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
 
     private readonly TopologyController _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
     private readonly string _key = $"{KeyPrefix}{Guid.NewGuid():N}";
+    private readonly string[] _dataNodes = [.. topology.Members.Where(node => !node.IsSentinel).Select(node => node.Name)];
 
-    /// <summary>Runs the check and returns its report.</summary>
+    /// <summary>Runs the check and returns its result.</summary>
     /// <param name="progress">Receives snapshots of the running check.</param>
     /// <param name="canceled">A token that cancels the check. The topology still gets time to recover.</param>
     /// <param name="stopping">A token that signals that the AppHost is shutting down, which cuts the wait for recovery short.</param>
-    public async Task<WriteReport> RunAsync(Action<WriteReport> progress, CancellationToken canceled, CancellationToken stopping)
+    public async Task<RunView> RunAsync(Action<WriteReport> progress, CancellationToken canceled, CancellationToken stopping)
     {
         // Persistent nodes outlive the AppHost, so they must not be left paused or with two masters. Other nodes are about to stop.
         using var abandoned = new CancellationTokenSource();
         using var registration = stopping.Register(
             () => abandoned.CancelAfter(topology.Plan!.IsPersistent ? PersistentRecoveryTimeout : TimeSpan.Zero));
-        var minReplicas = new TemporaryMinReplicas(topology, _controller);
+        var minReplicas = new TemporaryMinReplicas(_dataNodes, _controller, services.GetRequiredService<ResourceNotificationService>());
         try
         {
             await (remedy == Remedy.MinReplicas ? minReplicas.ApplyAsync(canceled) : Task.CompletedTask).ConfigureAwait(false);
+            var settings = await QueryAllAsync(ServerSettings.Query, canceled).ConfigureAwait(false);
             var connection = RedisConnection.Create(await GetOptionsAsync(canceled).ConfigureAwait(false));
             await using (connection.ConfigureAwait(false))
             {
-                return await CheckAsync(connection, progress, canceled).WaitAsync(abandoned.Token).ConfigureAwait(false);
+                var report = await CheckAsync(connection, progress, canceled).WaitAsync(abandoned.Token).ConfigureAwait(false);
+                return RunView.Create(remedy, report) with
+                {
+                    TargetRole = _controller.GetNodeDescription(report.Target!)?.Role,
+                    Settings = Array.Find(settings, reply => reply.Node == report.Target) is { } target
+                        ? ServerSettings.Parse(target, topology.Settings)
+                        : null,
+                };
             }
         }
         finally
         {
             try
             {
-                await minReplicas.RestoreAsync().ConfigureAwait(false);
+                await minReplicas.RestoreAsync(services.GetService<TimeProvider>() ?? TimeProvider.System, stopping).ConfigureAwait(false);
             }
             finally
             {
@@ -93,6 +102,8 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
     /// Sends the deletion to every node directly, which also works with two masters and without the relay. Nodes that don't own the key
     /// reject it.
     /// </summary>
-    private Task<NodeReply[]> DeleteKeyAsync() => Task.WhenAll(topology.Members.Where(node => !node.IsSentinel)
-        .Select(node => _controller.QueryAsync(node.Name, RedisCommand.Create("DEL", _key), DeleteTimeout, CancellationToken.None)));
+    private Task<NodeReply[]> DeleteKeyAsync() => QueryAllAsync(RedisCommand.Create("DEL", _key), CancellationToken.None);
+
+    private Task<NodeReply[]> QueryAllAsync(RedisCommand command, CancellationToken cancellationToken) =>
+        Task.WhenAll(_dataNodes.Select(node => _controller.QueryAsync(node, command, NodeTimeout, cancellationToken)));
 }

@@ -51,6 +51,16 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
         }
     }
 
+    /// <summary>Returns the topologies whose existing data the next experiment can erase, for each fault that can erase data.</summary>
+    /// <param name="views">The current state of the topologies.</param>
+    /// <param name="skips">The result of <see cref="PreviewSkips"/>.</param>
+    public static IReadOnlyDictionary<ExperimentFault, DataRisk[]> PreviewRisks(
+        IReadOnlyList<TopologyView> views, IReadOnlyDictionary<ExperimentFault, IReadOnlyList<SkippedTopology>> skips) =>
+        skips.Where(fault => ExperimentPlan.RestartsPrimary(fault.Key)).ToDictionary(
+            fault => fault.Key,
+            fault => views.Where(view => view.RestartRisk is not null && fault.Value.All(skip => skip.Name != view.Name))
+                .Select(view => new DataRisk(view.Name, view.RestartRisk!)).ToArray());
+
     public ApiResponse Start(ExperimentPlan plan, CancellationToken stopping)
     {
         if (!Enum.IsDefined(plan.Fault) || !plan.Remedies.All(Enum.IsDefined))

@@ -1,3 +1,5 @@
+using RedisLib.Administration;
+
 namespace RedisTopologies.Hosting.LivePage;
 
 internal enum ExperimentState
@@ -26,10 +28,14 @@ internal enum RunState
 internal sealed record ExperimentView(
     ExperimentPlan Plan, ExperimentState State, string Fault, Headline? Headline, IReadOnlyList<ExperimentRow> Topologies);
 
+/// <summary>Represents the verdict on an experiment or on one of its runs.</summary>
 internal sealed record Headline(Severity Severity, string Text);
 
 /// <summary>Names a topology that an experiment skips, and gives the reason in one or more sentences.</summary>
 internal sealed record SkippedTopology(string Name, string Reason);
+
+/// <summary>Names a topology whose existing data an experiment can erase, and gives the reason.</summary>
+internal sealed record DataRisk(string Name, string Reason);
 
 /// <summary>Describes the part of an experiment that concerns one topology.</summary>
 /// <param name="Name">The name of the topology.</param>
@@ -50,8 +56,25 @@ internal sealed record RunView(Remedy Remedy)
     /// <summary>Gets the name of the node that the fault targets, or null if the fault hasn't started.</summary>
     public string? Target { get; init; }
 
-    /// <summary>Gets a value indicating whether the target was still the master of asynchronous replicas after the run.</summary>
-    public bool KeptMaster { get; init; }
+    public bool IsPending => State is RunState.Waiting or RunState.Running;
+
+    /// <summary>Gets the role that the target had after the run, or null if it wasn't observed.</summary>
+    public NodeRole? TargetRole { get; init; }
+
+    /// <summary>Gets the settings that the target had when the run started, or null if the run hasn't completed.</summary>
+    public ServerSettings? Settings { get; init; }
+
+    /// <summary>Gets the reasons for which <see cref="WriteReport.AssertNoneLostOrDuplicated"/> would fail a completed run.</summary>
+    public IReadOnlyList<string> Violations { get; init; } = [];
+
+    /// <summary>Gets the verdict on the run, or null if the run hasn't completed.</summary>
+    public Headline? Badge => Verdict.GetBadge(this);
+
+    /// <summary>Gets a value indicating whether data that existed before the run is gone.</summary>
+    public bool LostExistingData { get; init; }
+
+    /// <summary>Gets the number of writes that were stored although the client couldn't tell whether they ran.</summary>
+    public int UnknownButStored { get; init; }
 
     /// <summary>Gets a value indicating whether no write succeeded after the fault ended.</summary>
     public bool NeverResumed { get; init; }
@@ -79,6 +102,9 @@ internal sealed record RunView(Remedy Remedy)
         {
             State = report.IsComplete ? RunState.Completed : RunState.Running,
             Target = report.Target,
+            Violations = report.IsComplete ? report.DescribeViolations() : [],
+            LostExistingData = report.ExistingLost.Count > 0,
+            UnknownButStored = report.Writes.Count(write => write is { Outcome: WriteOutcome.Unknown, Copies: > 0 }),
             NeverResumed = report is { IsComplete: true, HasResumed: false },
             Writes = report.Writes
                 .GroupBy(write => write.Outcome, write => ToSeconds(write.TimelinePosition))

@@ -1,25 +1,25 @@
-using System.Globalization;
 using RedisLib;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.Statistics;
+using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Provides the queries and the wording that the live page needs for one type of topology.</summary>
-/// <remarks>This base class describes a standalone server.</remarks>
+/// <remarks>This base class describes a server that replicates asynchronously, if it has replicas.</remarks>
 internal class LiveProfile
 {
     private const int Kibibyte = 1024;
 
-    private static readonly RedisCommand InfoCommand = RedisCommand.Create("INFO", "replication");
+    private static readonly RedisCommand InfoCommand = RedisCommand.Create("INFO", "replication", "persistence");
 
     public static LiveProfile Default { get; } = new();
 
-    /// <summary>Gets a phrase that says how the topology replicates and fails over.</summary>
-    public virtual string Tagline => "Single server, no replication";
+    /// <summary>Gets a phrase that says how the topology replicates and fails over when it has replicas.</summary>
+    public virtual string Tagline => "Asynchronous replication";
 
-    /// <summary>Gets a clause that says what would have prevented the loss of acknowledged writes.</summary>
-    public virtual string Prevention => "with WAIT, the client would have seen them fail instead";
+    /// <summary>Gets a value indicating whether a primary acknowledges a write before any other node has it.</summary>
+    public virtual bool IsAsynchronous => true;
 
     /// <summary>Queries a node for its own view of its role.</summary>
     public virtual async Task<NodeReport> ReadAsync(
@@ -34,19 +34,23 @@ internal class LiveProfile
             Follows = statistics.Master is { } master ? getName(master) : null,
             IsLinkUp = info.GetValueOrDefault("master_link_status") == "up",
             Offset = statistics.Offset,
+            LacksAppendOnlyFile = info.GetValueOrDefault("aof_enabled") == "0",
         };
     }
 
     /// <summary>Formats the difference between the <see cref="NodeReport.Offset"/> of two nodes.</summary>
     public virtual string FormatLag(long lag) => lag < 10 * Kibibyte ? $"lag {Format(lag)} B" : $"lag {Format(lag / Kibibyte)} KiB";
 
-    /// <summary>Returns a clause that says why a fault on the specified node lost acknowledged writes.</summary>
+    /// <summary>
+    /// Returns the text that follows "Lost 3 writes". With asynchronous replication, it's used only if a failover explains the loss.
+    /// </summary>
     public virtual string ExplainLoss(ExperimentFault fault, string target) =>
-        $"{target} acknowledged them before it had replicated them, and a node without them took over";
+        $" because {target} acknowledged them, but they never reached the replica that took over";
 
-    /// <summary>Returns a sentence, without the period, that says why a fault on the specified node lost nothing.</summary>
-    public virtual string ExplainNoLoss(ExperimentFault fault, string target) =>
-        $"Lost nothing this time, but that isn't guaranteed, because {target} acknowledges a write before a replica has it";
-
-    protected static string Format(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
+    /// <summary>
+    /// Returns the text, without the final period, for a run that passed after a failover, or after a dropped reply that caused no error.
+    /// </summary>
+    public virtual string ExplainNoLoss(ExperimentFault fault, string target) => fault == ExperimentFault.DropReply
+        ? "Lost nothing, and the client knew the outcome of every write, so the dropped reply may have been meant for another client"
+        : $"Lost nothing this time, but that isn't guaranteed, because {target} acknowledges a write before a replica has it";
 }

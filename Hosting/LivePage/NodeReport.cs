@@ -17,6 +17,9 @@ internal sealed record NodeReport(string Role, bool IsPrimary, string Detail)
     /// <summary>Gets the node's position in the replicated stream, from which its lag is calculated.</summary>
     public long Offset { get; init; }
 
+    /// <summary>Gets a value indicating whether the node would lose data in a restart because it writes no append-only file.</summary>
+    public bool LacksAppendOnlyFile { get; init; }
+
     /// <summary>Gets the hash slots that the node claims, or null if the topology has no slots.</summary>
     public IReadOnlyList<SlotRange>? Slots { get; init; }
 }

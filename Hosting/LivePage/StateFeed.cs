@@ -63,8 +63,13 @@ internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies,
         do
         {
             var views = await Task.WhenAll(monitors.Select(monitor => monitor.ObserveAsync(cancellationToken))).ConfigureAwait(false);
+            var skips = experiments.PreviewSkips();
             object[] messages =
-                [new { topologies = views }, new { experiment = experiments.GetView() }, new { skips = experiments.PreviewSkips() }];
+            [
+                new { topologies = views },
+                new { experiment = experiments.GetView() },
+                new { skips, risks = ExperimentSlot.PreviewRisks(views, skips) },
+            ];
             var lines = Array.ConvertAll(messages, message => JsonSerializer.Serialize(message, ApiResponse.Json));
             var changes = string.Join('\n', lines.Except(sent));
             if (changes.Length > 0 || _time.GetElapsedTime(sentAt) >= HeartbeatInterval)

@@ -23,6 +23,9 @@ internal sealed record TopologyView(
     IReadOnlyList<string> Faults,
     IReadOnlyList<NodeView> Nodes)
 {
+    /// <summary>Gets the reason that a restart of the primary can erase existing data, or null if it can't.</summary>
+    public string? RestartRisk { get; init; }
+
     /// <summary>Combines the observations of a topology.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="state">The topology's resource state.</param>
@@ -53,14 +56,24 @@ internal sealed record TopologyView(
             TopologyHealth.Healthy or TopologyHealth.Degraded => ("Degraded", Severity.Warning, problem),
             _ => ("Unhealthy", Severity.Error, problem),
         };
+        var membership = topology.Plan?.Membership;
+        var hasReplicas = membership is null || membership.Members.Count - topology.Shape.Sentinels > membership.Masters;
+        var lacksAppendOnlyFile = nodes.Any(node => node.Report is { LacksAppendOnlyFile: true })
+            || (topology.LiveProfile.IsAsynchronous && ServerSettings.DisablesAppendOnlyFile(topology.Settings));
         return new TopologyView(
             topology.Name,
-            topology.LiveProfile.Tagline,
+            hasReplicas ? topology.LiveProfile.Tagline : "No replicas, no failover",
             status,
             severity,
             reason,
             [.. faults.Select(fault => fault.Description)],
-            [.. nodes.Select(node => NodeView.Create(node, nodes, faults, topology.LiveProfile))]);
+            [.. nodes.Select(node => NodeView.Create(node, nodes, faults, topology.LiveProfile))])
+        {
+            RestartRisk = lacksAppendOnlyFile
+                ? "It has no append-only file (appendonly no). If the primary restarts before a replica takes over, it has at most its "
+                    + "last snapshot, and its replicas discard their data to match it."
+                : null,
+        };
     }
 }
 

@@ -1,11 +1,18 @@
-using System.Globalization;
-using RedisTopologies.Hosting.Configuration;
+using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.LivePage;
 
-/// <summary>Puts the measurements of an experiment into words. This class performs no I/O.</summary>
+/// <summary>Summarizes the runs of an experiment. This class performs no I/O.</summary>
+/// <remarks>A run passes only if it has no <see cref="RunView.Violations"/>, which is the rule that the test kit applies.</remarks>
 internal static class Verdict
 {
+    /// <summary>Returns the verdict for one run, or null if the run hasn't completed.</summary>
+    public static Headline? GetBadge(RunView run) => run.State != RunState.Completed ? null : new(
+        run.Violations.Count > 0 ? Severity.Error : Severity.Success,
+        run.Violations.Count == 0 || run.Count(WriteOutcome.Lost) > 0
+            ? $"{Format(run.Count(WriteOutcome.Lost))} lost"
+            : GetFindings(run)[0].Label);
+
     /// <summary>
     /// Returns the verdict for all topologies, or null while a run without a remedy is unfinished or if every such run ended early.
     /// </summary>
@@ -18,16 +25,47 @@ internal static class Verdict
         }
 
         var measured = rows.Where(row => row.Runs is [{ State: RunState.Completed }, ..]).ToArray();
-        if (measured.Length == 0 || rows.Any(row => row.Runs is [{ State: RunState.Waiting or RunState.Running }, ..]))
+        if (measured.Length == 0 || rows.Any(row => row.Runs is [{ IsPending: true }, ..]))
         {
             return null;
         }
 
-        string[] Find(WriteOutcome outcome) => [.. measured.Where(row => row.Runs[0].Count(outcome) > 0).Select(row => row.Name)];
+        // A topology that was skipped or didn't finish might lose writes too, so the verdict must not look like a pass.
+        RunView[] runs = [.. rows.SelectMany(row => row.Runs)];
+        var severity = runs.Any(run => run.Violations.Count > 0) ? Severity.Error
+            : skipped.Length > 0 || runs.Any(run => run.State is RunState.Failed or RunState.Canceled) ? Severity.Warning
+            : runs.Any(run => run.IsPending) ? Severity.Neutral
+            : Severity.Success;
+        var clauses = rows.SelectMany(row => GetClauses(row.Runs), (row, clause) => (row.Name, Clause: clause))
+            .GroupBy(one => one.Clause, one => one.Name, (clause, names) => $"; {Join([.. names])} {clause}", StringComparer.Ordinal);
+        var untested = skipped.Length > 0 ? $". Not tested: {Join(skipped)}" : null;
+        return new Headline(severity, $"{DescribeLosses(measured)}{string.Concat(clauses)}{untested}.");
+    }
 
-        var (lossy, duplicating) = (Find(WriteOutcome.Lost), Find(WriteOutcome.Duplicated));
+    /// <summary>Returns the wording for each violation of a completed run, except for lost writes.</summary>
+    public static IReadOnlyList<Finding> GetFindings(RunView run)
+    {
+        var (duplicated, unexpected) = (run.Count(WriteOutcome.Duplicated), run.Count(WriteOutcome.Unexpected));
+        (bool Applies, Finding Finding)[] kinds =
+        [
+            (run.LostExistingData, new("data erased", "lost existing data", "lost data that it had before the run")),
+            (duplicated > 0, new(
+                $"{Format(duplicated)} duplicated", "stored some writes twice", $"stored {Quantify(duplicated, "write")} more than once")),
+            (unexpected > 0, new(
+                $"{Format(unexpected)} unexpected", "stored rejected writes", $"stored {Quantify(unexpected, "rejected write")}")),
+            (run.NeverResumed, new("didn't resume", "didn't resume writes", "acknowledged no write after the fault ended")),
+        ];
+        Finding[] findings = [.. kinds.Where(kind => kind.Applies).Select(kind => kind.Finding)];
+        return findings.Length > 0 || run.Violations.Count == 0 || run.Count(WriteOutcome.Lost) > 0
+            ? findings
+            : [new("check failed", "failed the check", $"failed the check ({string.Join("; ", run.Violations)})")];
+    }
+
+    private static string DescribeLosses(ExperimentRow[] measured)
+    {
+        string[] lossy = [.. measured.Where(row => row.Runs[0].Count(WriteOutcome.Lost) > 0).Select(row => row.Name)];
         string[] lossless = [.. measured.Select(row => row.Name).Except(lossy)];
-        var losses = (lossy.Length, lossless.Length) switch
+        return (lossy.Length, lossless.Length) switch
         {
             (0, 1) => $"{lossless[0]} lost no acknowledged writes",
             (1, 0) => $"{lossy[0]} lost acknowledged writes",
@@ -35,66 +73,24 @@ internal static class Verdict
             (_, 0) => $"All {measured.Length} topologies lost acknowledged writes",
             _ => $"{lossy.Length} of {measured.Length} topologies lost acknowledged writes; {Join(lossless)} lost none",
         };
-
-        // A topology that was skipped or didn't finish might lose writes too, so the verdict must not look like a pass.
-        string[] unfinished = [.. rows.Where(row => row.Runs.Count > 0).Except(measured).Select(row => row.Name)];
-        string[] stalled = [.. measured.Where(row => row.Runs[0].NeverResumed).Select(row => row.Name)];
-        return new Headline(
-            lossy.Length + duplicating.Length > 0 ? Severity.Error
-                : unfinished.Length + stalled.Length + skipped.Length > 0 ? Severity.Warning
-                : Severity.Success,
-            losses
-            + (duplicating.Length > 0 ? $"; {Join(duplicating)} stored some writes twice" : null)
-            + (stalled.Length > 0 ? $"; writes to {Join(stalled)} didn't resume" : null)
-            + (unfinished.Length > 0 ? $"; {Join(unfinished)} didn't finish" : null)
-            + (skipped.Length > 0 ? $". Not tested: {Join(skipped)}" : null)
-            + ".");
     }
 
-    /// <summary>Returns one sentence on what a topology lost, why, and what prevents it, or null if there is no result.</summary>
-    /// <param name="fault">The fault.</param>
-    /// <param name="profile">The wording for the type of topology.</param>
-    /// <param name="runs">The run without a remedy, followed by the others.</param>
-    public static string? Explain(ExperimentFault fault, LiveProfile profile, IReadOnlyList<RunView> runs)
+    /// <summary>
+    /// Returns what the headline says about a topology apart from its losses. A remedy's violations appear only if the first run had none.
+    /// </summary>
+    private static IEnumerable<string> GetClauses(IReadOnlyList<RunView> runs) => runs.SelectMany(run => run switch
     {
-        if (runs[0] is not { State: RunState.Completed, Target: { } target } run)
-        {
-            return runs[0].Error;
-        }
-
-        var (lost, unknown) = (run.Count(WriteOutcome.Lost), run.Count(WriteOutcome.Unknown));
-        var remedies = runs.Skip(1).Where(one => one.State == RunState.Completed).Select(one => DescribeRemedy(fault, one)).ToArray();
-        var prevention = remedies.Length > 0 ? Join(remedies) : profile.Prevention;
-        var sentence = (lost, fault) switch
-        {
-            ( > 0, ExperimentFault.Kill or ExperimentFault.KillWithLag) when run.KeptMaster =>
-                $"Lost {Quantify(lost, "write")} because no replica took over, and {target} restarted without them; "
-                + "appendfsync always would have saved them to disk first",
-            ( > 0, _) => $"Lost {Quantify(lost, "write")} because {profile.ExplainLoss(fault, target)}; {prevention}",
-            (_, ExperimentFault.DropReply) when unknown > 0 =>
-                $"Lost nothing, but the client can't tell whether {Quantify(unknown, "write")} ran, so RedisLib reported an error instead "
-                + "of retrying; an idempotent write would be safe to retry",
-            (_, not ExperimentFault.DropReply) when run.KeptMaster =>
-                $"Lost nothing, but no replica took over from {target} in time, so this run didn't test a failover",
-            _ => profile.ExplainNoLoss(fault, target) + (remedies.Length > 0 ? $"; {prevention}" : null),
-        };
-        return sentence
-            + (run.Count(WriteOutcome.Duplicated) is > 0 and var twice ? $"; it stored {Quantify(twice, "write")} more than once" : null)
-            + (run.Count(WriteOutcome.Unexpected) is > 0 and var kept ? $"; it stored {Quantify(kept, "rejected write")}" : null)
-            + ".";
-    }
-
-    private static string DescribeRemedy(ExperimentFault fault, RunView run) =>
-        $"with {(run.Remedy == Remedy.Wait ? "WAIT" : "min-replicas-to-write")} it lost "
-        + (run.Count(WriteOutcome.Lost) is > 0 and var lost ? lost.ToString("N0", CultureInfo.InvariantCulture) : "none")
-        + (run.KeptMaster && fault != ExperimentFault.DropReply ? " (in a run without a failover)" : null)
-        + (run.Remedy == Remedy.MinReplicas && run.Count(WriteOutcome.Lost) > 0
-            ? $", because that setting takes effect only after {MinReplicas.DefaultMaxLagSeconds} to "
-                + $"{MinReplicas.DefaultMaxLagSeconds + 1} seconds"
-            : null);
-
-    private static string Quantify(int count, string noun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
-
-    private static string Join(string[] items) => items.Length == 1 ? items[0] : $"{string.Join(", ", items[..^1])} and {items[^1]}";
+        { State: RunState.Failed or RunState.Canceled, Remedy: Remedy.None } => ["didn't finish"],
+        { State: RunState.Completed, Remedy: Remedy.None } => GetFindings(run).Select(finding => finding.Summary),
+        { State: RunState.Failed or RunState.Canceled } when runs[0].State == RunState.Completed =>
+            [$"didn't finish with {GetName(run.Remedy)}"],
+        { Violations.Count: > 0 } when runs[0].Violations.Count == 0 => [$"failed the check with {GetName(run.Remedy)}"],
+        _ => [],
+    });
 }
+
+/// <summary>Describes a violation in three lengths.</summary>
+/// <param name="Label">The text of a badge.</param>
+/// <param name="Summary">A predicate for the headline, which can follow the names of several topologies.</param>
+/// <param name="Detail">A predicate for the explanation of one run.</param>
+internal sealed record Finding(string Label, string Summary, string Detail);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Playwright;
 
 namespace AppHost.Tests;
@@ -7,6 +8,7 @@ public sealed class Browser : IAsyncDisposable
 {
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
+    private readonly ConcurrentQueue<(string Address, string Error)> _scriptErrors = new();
     private IPage? _page;
 
     private Browser(IPlaywright playwright, IBrowser browser)
@@ -17,6 +19,9 @@ public sealed class Browser : IAsyncDisposable
 
     /// <summary>The timeout for page actions and assertions, in milliseconds. A failover takes a few seconds on a busy machine.</summary>
     private const float TimeoutMilliseconds = 30_000;
+
+    /// <summary>Gets the uncaught script errors of the current page.</summary>
+    public IEnumerable<string> ScriptErrors => _scriptErrors.Where(one => one.Address == _page?.Url).Select(one => one.Error);
 
     public static async Task<Browser> StartAsync()
     {
@@ -41,6 +46,7 @@ public sealed class Browser : IAsyncDisposable
     public async Task<IPage> OpenAsync(Uri address)
     {
         _page ??= await NewPageAsync();
+        _scriptErrors.Clear();
         await _page.GotoAsync(address.AbsoluteUri);
         return _page;
     }
@@ -59,6 +65,7 @@ public sealed class Browser : IAsyncDisposable
             ReducedMotion = ReducedMotion.Reduce,
         });
         page.SetDefaultTimeout(TimeoutMilliseconds);
+        page.PageError += (_, error) => _scriptErrors.Enqueue((page.Url, error));
 
         // Clear browser storage so that collapsed rows and selected resources don't carry over to the next test.
         await page.AddInitScriptAsync("sessionStorage.clear(); localStorage.clear();");

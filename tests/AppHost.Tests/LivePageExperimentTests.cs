@@ -23,19 +23,24 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 60_000 });
         await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4 topologies lost");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
+        await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
+        await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");
         await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("the sentinels promoted a replica");
         await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
 
         appHost.Signal(Signals.Terminate);
         await Expect(page.Locator("#offline")).ToContainTextAsync("The AppHost has stopped");
         Assert.Equal(0, await appHost.WaitForExitAsync());
+        Assert.Empty(browser.ScriptErrors);
     }
 
     [Fact]
-    public async Task A_skipped_topology_is_announced_before_the_click_and_named_in_the_verdict()
+    public async Task Skips_and_risks_are_announced_before_the_click_and_skips_are_named_in_the_verdict()
     {
         await using var appHost = await AppHostProcess.StartAsync(
-            "--Topologies:Defaults:Runtime=Process", "--Topologies:sentinel:FaultInjection=false");
+            "--Topologies:Defaults:Runtime=Process",
+            "--Topologies:sentinel:FaultInjection=false",
+            "--Topologies:cluster:Configuration:appendonly=no");
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
         var preview = page.Locator("#experiment-skips");
@@ -46,9 +51,11 @@ public sealed class LivePageExperimentTests
         // Killing a node doesn't need the relay.
         await page.SelectOptionAsync("[name=fault]", "kill");
         await Expect(preview).ToBeEmptyAsync();
+        await Expect(page.Locator("#experiment-risks li")).ToContainTextAsync("cluster It has no append-only file");
 
         // A dropped reply loses no writes, so only the skip keeps the verdict from being a pass.
         await page.SelectOptionAsync("[name=fault]", "dropReply");
+        await Expect(page.Locator("#experiment-risks")).ToBeEmptyAsync();
         var reason = await preview.Locator("[data-skip=sentinel] span").InnerTextAsync();
         await page.ClickAsync("#run");
 
@@ -56,5 +63,6 @@ public sealed class LivePageExperimentTests
             "None of the 3 topologies lost an acknowledged write. Not tested: sentinel.", new() { Timeout = 60_000 });
         await Expect(page.Locator("#verdict .icon-warning")).ToBeVisibleAsync();
         await Expect(page.Locator("[data-result=sentinel] td")).ToHaveTextAsync($"Skipped. {reason}");
+        Assert.Empty(browser.ScriptErrors);
     }
 }

@@ -15,6 +15,7 @@ public sealed class LivePageTests(SharedRun run)
         await Expect(page.Locator("[data-node=sentinel-sentinel-1]")).ToContainTextAsync("sees sentinel-");
         var spare = await page.Locator("[data-node=cluster-8]").BoundingBoxAsync();
         Assert.True(spare!.Y + spare.Height <= (await page.Locator("[data-topology=cluster] .slots").BoundingBoxAsync())!.Y);
+        await Expect(page.Locator("[value=wait]")).ToHaveAccessibleDescriptionAsync(await page.InnerTextAsync("#wait-help:visible"));
 
         var node = page.Locator("[data-node=master-replica-3]");
         await node.PressAsync("Enter");
@@ -35,6 +36,13 @@ public sealed class LivePageTests(SharedRun run)
         await page.GetByLabel("Nodes on one side").FillAsync("<b>x</b>");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".result.error")).ToContainTextAsync("no node '<b>x</b>'");
+        Assert.Empty(run.Browser.ScriptErrors);
+
+        // Without this element, the next update fails. The sentinels' messages change the offsets every few seconds.
+        await page.EvaluateAsync("document.getElementById('topologies').remove()");
+        await Expect(page.Locator("#page-error")).ToContainTextAsync("script error");
+        await Expect(page.Locator("#offline")).ToBeHiddenAsync();
+        Assert.NotEmpty(run.Browser.ScriptErrors);
     }
 
     /// <summary>Opens the address that the AppHost prints.</summary>

@@ -39,7 +39,12 @@ async function readState(onMessage) {
       partial = lines.pop();
       if (lines.some(line => line)) {
         // Only the newest value of each property matters.
-        onMessage(Object.assign({}, ...lines.filter(line => line).map(line => JSON.parse(line))));
+        try {
+          onMessage(Object.assign({}, ...lines.filter(line => line).map(line => JSON.parse(line))));
+        } catch (error) {
+          // This is a bug in the page, not a lost connection. Stay connected, because disconnecting cancels a running experiment.
+          reportError(error);
+        }
       }
     }
   } finally {

@@ -9,6 +9,7 @@ const button = byId('run');
 const remedies = [...form.elements.remedy];
 let latest = null;
 let skipsByFault = {};
+let risksByFault = {};
 
 const isActive = () => latest?.state === 'running' || latest?.state === 'canceling';
 
@@ -24,16 +25,24 @@ function showControls() {
   [form.elements.fault, ...remedies].forEach(input => { input.disabled = isActive(); });
 }
 
-function showPreview() {
-  const skips = skipsByFault[form.elements.fault.value] ?? [];
-  const title = `With this fault, the experiment will skip ${skips.length} ${skips.length === 1 ? 'topology' : 'topologies'}:`;
-  const items = skips.map(({ name, reason }) => html('li', { 'data-skip': name }, html('strong', {}, name), ' ', html('span', {}, reason)));
-  setChildren(byId('experiment-skips'), skips.length > 0 && [icon('warning'), html('p', {}, title), html('ul', {}, items)]);
+function showNotice(id, attribute, title, topologies) {
+  const items = topologies.map(({ name, reason }) => html('li', { [attribute]: name }, html('strong', {}, name), ' ', html('span', {}, reason)));
+  setChildren(byId(id), topologies.length > 0 && [icon('warning'), html('p', {}, title), html('ul', {}, items)]);
 }
 
-/** Shows which topologies the next experiment will skip. `skips` has a list for each fault, and is empty during an experiment. */
-export function showSkips(skips) {
-  skipsByFault = skips;
+function showPreview() {
+  const [skips, risks] = [skipsByFault, risksByFault].map(byFault => byFault[form.elements.fault.value] ?? []);
+  const count = ({ length }) => `${length} ${length === 1 ? 'topology' : 'topologies'}`;
+  showNotice('experiment-risks', 'data-risk', `This fault can erase your application's existing data in ${count(risks)}:`, risks);
+  showNotice('experiment-skips', 'data-skip', `With this fault, the experiment will skip ${count(skips)}:`, skips);
+}
+
+/**
+ * Shows which topologies the next experiment will skip, and whose data it can erase. Both arguments have lists by fault, and are empty
+ * during an experiment.
+ */
+export function showPreviews(skips, risks) {
+  [skipsByFault, risksByFault] = [skips, risks];
   showPreview();
 }
 

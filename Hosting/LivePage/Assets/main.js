@@ -1,7 +1,7 @@
 import { followState } from './api.js';
 import { showResourceStates } from './commands.js';
 import { byId, icon, setChildren, syncList } from './dom.js';
-import { showExperiment, showSkips } from './experiment.js';
+import { showExperiment, showPreviews } from './experiment.js';
 import './theme.js';
 import { createTopology } from './topology.js';
 
@@ -14,6 +14,14 @@ function showConnection(problem) {
   document.body.classList.toggle('offline', Boolean(problem));
 }
 
+// The browser logs the error itself. Events without an error are harmless notices, such as those of a ResizeObserver.
+addEventListener('error', ({ error }) => {
+  if (error) {
+    setChildren(byId('page-error'), `This page had a script error and may be out of date. Reload it. The error was: ${error.message}`);
+    byId('page-error').hidden = false;
+  }
+});
+
 // The link of a restarted AppHost can differ only in its token, in which case the browser doesn't load the page again.
 addEventListener('hashchange', () => location.reload());
 
@@ -24,7 +32,7 @@ followState(message => {
     showResourceStates(message.topologies);
   }
   if (message.skips) {
-    showSkips(message.skips);
+    showPreviews(message.skips, message.risks);
   }
   if (message.experiment) {
     showExperiment(message.experiment);

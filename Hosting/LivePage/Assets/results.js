@@ -1,4 +1,4 @@
-// Shows the verdict, the timelines and the table of an experiment.
+// Shows the verdict, the timelines and the table of an experiment. The AppHost decides what passes.
 
 import { byId, html, icon, setChildren } from './dom.js';
 import { createScale, drawAxis, drawLegend, drawRun } from './timeline.js';
@@ -16,14 +16,11 @@ function getProgress(run) {
 }
 
 function drawOutcome(run) {
-  if (run.state !== 'completed') {
-    const isFailed = run.state === 'failed';
-    return html('span', { class: `pill ${isFailed ? 'warning' : 'neutral'}`, title: run.error }, isFailed && icon('warning'), getProgress(run));
+  if (run.badge) {
+    return html('span', { class: `pill outcome-pill ${run.badge.severity}` }, icon(run.badge.severity), run.badge.text);
   }
-  const [lost, duplicated] = [count(run, 'lost'), count(run, 'duplicated')];
-  const severity = lost + duplicated > 0 ? 'error' : 'success';
-  const text = lost === 0 && duplicated > 0 ? `${format(duplicated)} duplicated` : `${format(lost)} lost`;
-  return html('span', { class: `pill outcome-pill ${severity}` }, icon(severity), text);
+  const isFailed = run.state === 'failed';
+  return html('span', { class: `pill ${isFailed ? 'warning' : 'neutral'}` }, isFailed && icon('warning'), getProgress(run));
 }
 
 function getHeadline({ state, headline }) {
@@ -63,7 +60,6 @@ function drawRow({ name, runs, explanation }, remedies) {
   }
   const cell = (text, isBad) => html('td', { class: `number${isBad ? ' bad' : ''}` }, text);
   const checked = (one, outcome) => (one.state === 'completed' ? cell(format(count(one, outcome)), count(one, outcome) > 0) : cell('–'));
-  const remedyErrors = runs.slice(1).filter(one => one.error).map(one => ` The run with ${remedyNames[one.remedy]} failed: ${one.error}`);
   return html(
     'tr',
     { 'data-result': name },
@@ -75,7 +71,7 @@ function drawRow({ name, runs, explanation }, remedies) {
     cell(format(count(run, 'unknown'))),
     cell(`${run.downtime.toFixed(1)} s`),
     remedies.map(remedy => runs.find(one => one.remedy === remedy)).map(one => (one ? checked(one, 'lost') : cell('not needed'))),
-    html('td', { class: 'explanation' }, explanation, remedyErrors));
+    html('td', { class: 'explanation' }, explanation));
 }
 
 function drawTable({ plan, topologies }) {

@@ -2,6 +2,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.LivePage;
+using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
@@ -25,6 +26,6 @@ internal sealed class ClusterLiveProfile : LiveProfile
     }
 
     public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
-        ? $"the isolated {target} kept accepting them until its node timeout, and its replica took over the slots without them"
+        ? $" because the isolated {target} accepted them, and a replica took over the slots without them"
         : base.ExplainLoss(fault, target);
 }

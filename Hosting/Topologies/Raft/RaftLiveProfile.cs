@@ -4,6 +4,7 @@ using RedisLib.Administration;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Statistics;
+using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -12,7 +13,7 @@ internal sealed class RaftLiveProfile : LiveProfile
 {
     public override string Tagline => "A majority stores each write, elected leader";
 
-    public override string Prevention => "check the logs of the nodes, and report this as a bug";
+    public override bool IsAsynchronous => false;
 
     public override async Task<NodeReport> ReadAsync(
         IRedisNodeResource node, NodeConnection connection, Func<RedisEndpoint, string> getName, CancellationToken cancellationToken)
@@ -43,9 +44,9 @@ internal sealed class RaftLiveProfile : LiveProfile
     public override string FormatLag(long lag) => $"lag {Format(lag)}";
 
     public override string ExplainLoss(ExperimentFault fault, string target) =>
-        "committed log entries disappeared, which Raft rules out unless a majority of the nodes lose their data";
+        ", which Raft rules out unless nodes lose their data. Check the logs of the nodes, and report this as a bug";
 
     public override string ExplainNoLoss(ExperimentFault fault, string target) => fault == ExperimentFault.DropReply
-        ? $"Lost nothing, because RedisLib retried the write, and {target} recognized the retry instead of running it twice"
+        ? "Lost nothing. RedisLib retries a write whose reply is lost, and the leader recognizes the retry instead of running it twice"
         : "Lost nothing, because a leader acknowledges a write only after a majority has stored it, so any new leader has it too";
 }

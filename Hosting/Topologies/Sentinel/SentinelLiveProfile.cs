@@ -32,6 +32,6 @@ internal sealed class SentinelLiveProfile : LiveProfile
     }
 
     public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
-        ? $"the isolated {target} kept accepting them while the sentinels promoted a replica, and discarded them when it rejoined"
+        ? $" because the isolated {target} kept accepting them, and the sentinels promoted a replica that didn't have them"
         : base.ExplainLoss(fault, target);
 }

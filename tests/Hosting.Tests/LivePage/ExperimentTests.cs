@@ -71,64 +71,21 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
         await WaitForSkipsAsync(skips => skips is [{ Name: "broken" }]);
     }
 
-    [Theory]
-    [InlineData(0, nameof(Severity.Warning), "a lost no acknowledged writes. Not tested: b and c.")]
-    [InlineData(1, nameof(Severity.Error), "a lost acknowledged writes. Not tested: b and c.")]
-    public void The_verdict_names_skipped_topologies_and_is_not_a_pass(int lost, string severity, string text) => Assert.Equal(
-        new Headline(Enum.Parse<Severity>(severity), text),
-        Verdict.GetHeadline([new("a", [CreateRun(Remedy.None, lost)], null), new("b", [], "Skipped."), new("c", [], "Skipped.")]));
-
     [Fact]
-    public void The_verdict_reports_what_was_measured()
+    public async Task A_kill_is_announced_as_a_risk_while_a_node_has_no_append_only_file()
     {
-        var (lossy, lossless) = (CreateRun(Remedy.None, lost: 3), CreateRun(Remedy.None, lost: 0));
-        var profile = LiveProfile.Default;
-        ExperimentRow[] rows = [new("a", [lossy], null), new("b", [lossy], null), new("c", [lossless], null)];
+        Task<Dictionary<ExperimentFault, DataRisk[]>> WaitForRisksAsync(int count) =>
+            Page.WaitForAsync<Dictionary<ExperimentFault, DataRisk[]>>(
+                "risks", all => all.TryGetValue(ExperimentFault.Kill, out var risks) && risks.Length == count);
 
-        Assert.Equal(new Headline(Severity.Error, "2 of 3 topologies lost acknowledged writes; c lost none."), Verdict.GetHeadline(rows));
-        Assert.Equal(new Headline(Severity.Success, "c lost no acknowledged writes."), Verdict.GetHeadline(rows[2..]));
-        Assert.Null(Verdict.GetHeadline([.. rows, new("e", [new RunView(Remedy.None)], null)]));
-        Assert.Contains("isn't guaranteed", Verdict.Explain(ExperimentFault.Kill, profile, [lossless]));
-        Assert.Contains("no replica took over", Verdict.Explain(ExperimentFault.Kill, profile, [lossless with { KeptMaster = true }]));
-        Assert.Matches(
-            "^Lost 3 writes because a-1 .*; with WAIT it lost none and with min-replicas-to-write it lost 1, because .* 2 to 3 seconds.$",
-            Verdict.Explain(
-                ExperimentFault.Kill, profile, [lossy, CreateRun(Remedy.Wait, lost: 0), CreateRun(Remedy.MinReplicas, lost: 1)]));
+        await shared.Application.RunAsync("cache-2", "CONFIG", "SET", "appendonly", "no");
+        var risks = await WaitForRisksAsync(1);
+        await shared.Application.RunAsync("cache-2", "CONFIG", "SET", "appendonly", "yes");
+
+        Assert.Equal([ExperimentFault.KillWithLag, ExperimentFault.Kill], risks.Keys.Order());
+        Assert.All(risks.Values, list => Assert.Equal("cache", Assert.Single(list).Name));
+        await WaitForRisksAsync(0);
     }
-
-    [Theory]
-    [InlineData(nameof(RunState.Failed))]
-    [InlineData(nameof(RunState.Canceled))]
-    public void The_verdict_is_not_a_pass_if_a_topology_did_not_finish(string state)
-    {
-        var unfinished = new RunView(Remedy.None) { State = Enum.Parse<RunState>(state) };
-
-        var headline = Verdict.GetHeadline([new("a", [CreateRun(Remedy.None, lost: 0)], null), new("b", [unfinished], null)]);
-
-        Assert.Equal(new Headline(Severity.Warning, "a lost no acknowledged writes; b didn't finish."), headline);
-    }
-
-    [Fact]
-    public void The_verdict_is_not_a_pass_if_writes_did_not_resume() => Assert.Equal(
-        new Headline(Severity.Warning, "a lost no acknowledged writes; writes to a didn't resume."),
-        Verdict.GetHeadline([new("a", [CreateRun(Remedy.None, lost: 0) with { NeverResumed = true }], null)]));
-
-    [Fact]
-    public void The_verdict_says_when_a_remedy_was_not_tested_by_a_failover()
-    {
-        RunView[] runs = [CreateRun(Remedy.None, lost: 3), CreateRun(Remedy.Wait, lost: 0) with { KeptMaster = true }];
-
-        var explanation = Verdict.Explain(ExperimentFault.Isolate, LiveProfile.Default, runs);
-
-        Assert.EndsWith("with WAIT it lost none (in a run without a failover).", explanation);
-    }
-
-    private static RunView CreateRun(Remedy remedy, int lost) => new(remedy)
-    {
-        State = RunState.Completed,
-        Target = "a-1",
-        Writes = new Dictionary<WriteOutcome, double[]> { [WriteOutcome.Lost] = new double[lost] },
-    };
 
     private async Task<SkippedTopology[]> WaitForSkipsAsync(Func<SkippedTopology[], bool> condition) =>
         (await Page.WaitForAsync<Dictionary<ExperimentFault, SkippedTopology[]>>(
