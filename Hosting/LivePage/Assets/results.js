@@ -5,6 +5,8 @@ import { createScale, drawAxis, drawLegend, drawRun } from './timeline.js';
 
 const remedyNames = { wait: 'WAIT', minReplicas: 'min-replicas' };
 
+const getColumns = remedies =>
+  ['Acknowledged', 'Lost', 'Duplicated', 'Rejected', 'Unknown', 'Downtime', ...remedies.map(remedy => `Lost with ${remedyNames[remedy]}`)];
 const count = (run, outcome) => run.writes[outcome]?.length ?? 0;
 const format = number => number.toLocaleString('en-US');
 
@@ -60,23 +62,21 @@ function drawRow({ name, runs, explanation }, remedies) {
   }
   const cell = (text, isBad) => html('td', { class: `number${isBad ? ' bad' : ''}` }, text);
   const checked = (one, outcome) => (one.state === 'completed' ? cell(format(count(one, outcome)), count(one, outcome) > 0) : cell('–'));
-  return html(
-    'tr',
-    { 'data-result': name },
-    heading,
+  const cells = [
     cell(format(run.acknowledged)),
     checked(run, 'lost'),
     checked(run, 'duplicated'),
     cell(format(count(run, 'rejected'))),
     cell(format(count(run, 'unknown'))),
     cell(`${run.downtime.toFixed(1)} s`),
-    remedies.map(remedy => runs.find(one => one.remedy === remedy)).map(one => (one ? checked(one, 'lost') : cell('not needed'))),
-    html('td', { class: 'explanation' }, explanation));
+    ...remedies.map(remedy => runs.find(one => one.remedy === remedy)).map(one => (one ? checked(one, 'lost') : cell('not needed'))),
+  ];
+  getColumns(remedies).forEach((column, index) => { cells[index].dataset.label = column; });
+  return html('tr', { 'data-result': name }, heading, cells, html('td', { class: 'explanation' }, explanation));
 }
 
 function drawTable({ plan, topologies }) {
   const remedies = Object.keys(remedyNames).filter(remedy => plan.remedies.includes(remedy));
-  const numbers = ['Acknowledged', 'Lost', 'Duplicated', 'Rejected', 'Unknown', 'Downtime'];
   return html(
     'table',
     {},
@@ -84,8 +84,7 @@ function drawTable({ plan, topologies }) {
       'tr',
       {},
       html('th', { scope: 'col' }, 'Topology'),
-      [...numbers, ...remedies.map(remedy => `Lost with ${remedyNames[remedy]}`)]
-        .map(text => html('th', { scope: 'col', class: 'number' }, text)),
+      getColumns(remedies).map(text => html('th', { scope: 'col', class: 'number' }, text)),
       html('th', { scope: 'col', class: 'explanation' }, 'What happened'))),
     html('tbody', {}, topologies.map(row => drawRow(row, remedies))));
 }
