@@ -14,6 +14,7 @@ internal sealed class CheckRecorder(string topology, Fault fault, WriteCheckOpti
     private readonly List<CheckedWrite> _writes = [];
     private readonly List<TimelineEvent> _events = [];
     private string? _target;
+    private TimeSpan? _injectionStart;
     private TimeSpan? _faultStart;
     private TimeSpan? _faultEnd;
     private TimeSpan? _stopped;
@@ -64,11 +65,25 @@ internal sealed class CheckRecorder(string topology, Fault fault, WriteCheckOpti
         }
     }
 
-    public void StartFault(string target)
+    /// <summary>Records that the fault is about to be injected, which can take a while.</summary>
+    public void StartInjection(string target)
     {
         lock (_gate)
         {
-            (_target, _faultStart) = (target, Now);
+            (_target, _injectionStart) = (target, Now);
+        }
+    }
+
+    /// <summary>Records that the fault is in effect. Later calls have no effect.</summary>
+    public void StartFault()
+    {
+        lock (_gate)
+        {
+            // A kill is confirmed only when the orchestrator has noticed it. The first write that it affected is closer to the real time.
+            var affected = fault.Definition is { StopsNode: true, Network: null }
+                ? _writes.Find(write => write.Start >= _injectionStart && !write.IsAcknowledged)
+                : null;
+            _faultStart ??= affected?.Start ?? Now;
         }
     }
 
@@ -89,7 +104,8 @@ internal sealed class CheckRecorder(string topology, Fault fault, WriteCheckOpti
     }
 
     /// <summary>Returns the current state. Results that arrive later don't change it.</summary>
-    public WriteReport GetSnapshot()
+    /// <param name="includeUnfinished">Whether to include the write in progress, which is needed to compare writes with data.</param>
+    public WriteReport GetSnapshot(bool includeUnfinished = false)
     {
         lock (_gate)
         {
@@ -98,9 +114,10 @@ internal sealed class CheckRecorder(string topology, Fault fault, WriteCheckOpti
             var overdue = now - options.WriteTimeout;
             return new WriteReport(topology, _target is null ? fault.ToString() : fault.Definition.Describe(_target))
             {
-                Writes = [.. _writes.Where(write => _stopped is not null || write.End is not null || write.Start < overdue)],
+                Writes = [.. _writes.Where(write => includeUnfinished || write.End is not null || write.Start < overdue)],
                 Steps = [.. _events],
                 Target = _target,
+                InjectionStart = _injectionStart,
                 FaultStart = _faultStart,
                 FaultEnd = _faultEnd,
                 Elapsed = _stopped ?? now,

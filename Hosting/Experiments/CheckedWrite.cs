@@ -53,6 +53,9 @@ public sealed record CheckedWrite
 
     internal bool IsAcknowledged => End is not null && Error is null;
 
+    /// <summary>Gets a value indicating whether the caller received an error. An unfinished write hasn't failed.</summary>
+    internal bool HasFailed => Error is not null;
+
     /// <summary>Gets the time at which a timeline shows the write. Using the acknowledgment makes downtime appear as a gap.</summary>
     internal TimeSpan TimelinePosition => IsAcknowledged ? End!.Value : Start;
 }
@@ -61,8 +64,3 @@ public sealed record CheckedWrite
 /// <param name="Time">The time since the start of the check.</param>
 /// <param name="Description">A description of the event.</param>
 public sealed record TimelineEvent(TimeSpan Time, string Description);
-
-/// <summary>The exception that is thrown when a check finds incorrect data or can't be completed, or when a fault met no traffic.</summary>
-/// <param name="message">The error message.</param>
-/// <param name="innerException">The exception that caused this exception, if any.</param>
-public sealed class FaultCheckException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -66,9 +66,12 @@ public sealed class FaultRunner
     /// <param name="options">The options, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancellationToken">A token to cancel the check. The topology is restored before the method throws.</param>
     /// <exception cref="FaultCheckException">
-    /// The fault met no traffic, no write succeeded before the fault, the data couldn't be read, or the topology didn't recover.
+    /// The control run failed, the read-back didn't reach the topology, the fault met no traffic, no write succeeded before the fault, the
+    /// data couldn't be read, or the topology didn't recover. See <see cref="FaultCheckException.Reason"/>.
     /// </exception>
-    /// <exception cref="DistributedApplicationException">The fault can't be injected into this topology.</exception>
+    /// <exception cref="DistributedApplicationException">
+    /// The fault can't be injected into this topology. The test kit also throws this exception if a service exits unexpectedly.
+    /// </exception>
     public async Task<WriteReport> CheckWritesAsync(
         Fault fault,
         Func<int, Task> write,
@@ -79,11 +82,13 @@ public sealed class FaultRunner
         ArgumentNullException.ThrowIfNull(fault);
         ArgumentNullException.ThrowIfNull(write);
         ArgumentNullException.ThrowIfNull(readBack);
-        var (report, before, after) = await new WriteCheck(_topology, fault, write, options ?? new()).RunAsync(
-            async () => (await readBack().ConfigureAwait(false) ?? []).Order().ToArray(),
+        var ids = new CheckedData<int[]>(
+            async () => [.. (await readBack().ConfigureAwait(false) ?? []).Order()],
             (first, second) => first.SequenceEqual(second),
             GetFirstId,
-            cancellationToken).ConfigureAwait(false);
+            CompareIds);
+        var (report, before, after) = await new WriteCheck<int[]>(_topology, fault, write, ids, options ?? new())
+            .RunAsync(cancellationToken).ConfigureAwait(false);
         return WriteLedger.Reconcile(report, before, after);
     }
 
@@ -107,9 +112,22 @@ public sealed class FaultRunner
         ArgumentNullException.ThrowIfNull(fault);
         ArgumentNullException.ThrowIfNull(increment);
         ArgumentNullException.ThrowIfNull(readBack);
-        var (report, before, after) = await new WriteCheck(_topology, fault, _ => increment(), options ?? new())
-            .RunAsync(readBack, (first, second) => first == second, _ => 1, cancellationToken).ConfigureAwait(false);
+        var counter = new CheckedData<long>(readBack, (first, second) => first == second, _ => 1, CompareCounter);
+        var (report, before, after) = await new WriteCheck<long>(_topology, fault, _ => increment(), counter, options ?? new())
+            .RunAsync(cancellationToken).ConfigureAwait(false);
         return new CounterReport(report, before, after);
+    }
+
+    private static DataComparison CompareIds(WriteReport writes, int[] before, int[] after)
+    {
+        var report = WriteLedger.Reconcile(writes, before, after);
+        return new(report.Lost.Count > 0, report.DescribeWrongData());
+    }
+
+    private static DataComparison CompareCounter(WriteReport increments, long before, long after)
+    {
+        var report = new CounterReport(increments, before, after);
+        return new(report.Actual < report.Minimum, report.Violations);
     }
 
     private static int GetFirstId(int[] existing) =>

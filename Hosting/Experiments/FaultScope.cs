@@ -42,11 +42,11 @@ public sealed class FaultScope : IAsyncDisposable
         topology.Validate(fault.Definition);
         var target = await SelectTargetAsync(topology, fault, cancellationToken).ConfigureAwait(false);
         var running = new RunningFault(topology, fault.Definition, target);
-        var before = await topology.GetActivityAsync(target.Shard.Nodes, cancellationToken).ConfigureAwait(false);
+        var before = await topology.Activity.SampleAsync(target.Shard.Nodes, cancellationToken).ConfigureAwait(false);
         var suspension = topology.Controller.RepairSuspension.Suspend();
         try
         {
-            await running.StartAsync(waitForWrite: null, cancellationToken).ConfigureAwait(false);
+            await running.StartAsync(onEffect: null, waitForWrite: null, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -68,8 +68,9 @@ public sealed class FaultScope : IAsyncDisposable
         IReadOnlyDictionary<string, long> changes = new Dictionary<string, long>(StringComparer.Ordinal);
         if (FaultTargeting.GetCandidates(definition, shards).Count > 1)
         {
-            changes = await topology.CountChangesAsync(
-                shards, () => Task.Delay(ObservationTime, topology.Time, cancellationToken), cancellationToken).ConfigureAwait(false);
+            var start = await topology.Activity.SampleAsync(shards.Select(shard => shard.Primary), cancellationToken).ConfigureAwait(false);
+            await Task.Delay(ObservationTime, topology.Time, cancellationToken).ConfigureAwait(false);
+            changes = await topology.Activity.CountWritesAsync(start, cancellationToken).ConfigureAwait(false);
             if (definition.Nodes.Count == 0 && changes.Values.Sum() == 0)
             {
                 throw new DistributedApplicationException(
@@ -99,8 +100,8 @@ public sealed class FaultScope : IAsyncDisposable
                 }
 
                 // A node that no longer replies may have served clients, so it counts as active.
-                var after = await topology.GetActivityAsync(before.Keys, CancellationToken.None).ConfigureAwait(false);
-                return _fault.HadEffect && before.Any(node => !after.TryGetValue(node.Key, out var now) || now != node.Value);
+                var after = await topology.Activity.SampleAsync(before.Keys, CancellationToken.None).ConfigureAwait(false);
+                return _fault.HadEffect && before.Any(node => !after.TryGetValue(node.Key, out var now) || now.HasServedSince(node.Value));
             }
             finally
             {

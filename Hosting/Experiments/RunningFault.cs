@@ -25,14 +25,16 @@ internal sealed class RunningFault(ExperimentTopology topology, FaultDefinition 
     public bool AffectsHeartbeats => !fault.StopsNode && _network?.Fault is not (NetworkFault.DropReply or NetworkFault.ClientCut);
 
     /// <summary>Injects the fault. Call <see cref="EndAsync"/> even if this method throws.</summary>
+    /// <param name="onEffect">Called after each step of the fault has taken effect, or null.</param>
     /// <param name="waitForWrite">Waits until a new write is acknowledged, or null if the caller isn't writing.</param>
     /// <param name="cancellationToken">A token to cancel the injection.</param>
-    public async Task StartAsync(Func<Task>? waitForWrite, CancellationToken cancellationToken)
+    public async Task StartAsync(Action? onEffect, Func<Task>? waitForWrite, CancellationToken cancellationToken)
     {
         var faults = topology.Controller.Faults;
         if (fault.Network is { } create)
         {
             _network = await faults.InjectAsync(create(target.Node), cancellationToken).ConfigureAwait(false);
+            onEffect?.Invoke();
         }
 
         if (fault.ActionDelay > TimeSpan.Zero)
@@ -52,6 +54,8 @@ internal sealed class RunningFault(ExperimentTopology topology, FaultDefinition 
         {
             _resetConnections = await faults.ResetConnectionsAsync(target.Node, cancellationToken).ConfigureAwait(false);
         }
+
+        onEffect?.Invoke();
     }
 
     /// <summary>Heals the network, and restarts or resumes the node unless that has already been done.</summary>

@@ -37,7 +37,10 @@ internal static class TimelineFile
             location = $"The timeline couldn't be saved ({failure.Message}). Set {nameof(WriteCheckOptions.TimelineDirectory)}.";
         }
 
-        return new FaultCheckException(string.Join('\n', [.. findings, report.ToString(), location]));
+        return new FaultCheckException(string.Join('\n', [.. findings, report.ToString(), location]))
+        {
+            Reason = FaultCheckFailure.AssertionFailed,
+        };
     }
 
     public static void Save(string path, WriteReport report, IReadOnlyList<string> findings)
@@ -73,7 +76,7 @@ internal static class TimelineFile
             </head>
             <body>
             <h1>{title}</h1>
-            {string.Concat(findings.Select(finding => $"<p class=\"finding\">{Escape(finding)}</p>"))}
+            {string.Concat(findings.Concat(report.Warnings).Select(finding => $"<p class=\"finding\">{Escape(finding)}</p>"))}
             {TimelineSvg.Render(report)}
             {RenderTable("Events", [.. events])}
             {RenderTable("Writes with an unknown outcome", [.. unknown])}

@@ -1,21 +1,15 @@
-using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
+using static RedisTopologies.Hosting.Experiments.CheckLimits;
 
 namespace RedisTopologies.Hosting.Experiments;
 
 /// <summary>Runs one check: writes before, during and after a fault, restores the topology, and reads the data back.</summary>
-internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<int, Task> write, WriteCheckOptions options)
+internal sealed partial class WriteCheck<T>(
+    ExperimentTopology topology, Fault fault, Func<int, Task> write, CheckedData<T> data, WriteCheckOptions options)
 {
-    /// <summary>
-    /// The number of acknowledged writes allowed for each change on the primaries. A higher ratio means that the writes go elsewhere, and
-    /// that the changes come from background activity.
-    /// </summary>
-    private const int MaxWritesPerChange = 4;
-
-    /// <summary>The time allowed for the first write and for each read. An app can take several seconds to connect.</summary>
-    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(30);
+    private const string AfterFault = "after the fault";
 
     /// <summary>The time that the servers get to converge without repair. Sentinels take 10 to 20 seconds to demote a master.</summary>
     private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromSeconds(25);
@@ -37,18 +31,15 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
 
     private readonly TimeProvider _time = topology.Time;
     private readonly CheckRecorder _recorder = new(topology.Name, fault, options, topology.Time);
+    private readonly CheckReader<T> _reader = new(topology, data, options.DrainTimeout);
     private IDisposable? _suspension;
     private bool _hasStartedPromotion;
 
     private TimeSpan Duration => fault.Duration ?? Fault.DefaultDuration;
 
     /// <summary>Runs the check. The returned writes are acknowledged, rejected or unknown.</summary>
-    /// <param name="read">Reads the data. It is called until it returns the same data twice, both before and after the writes.</param>
-    /// <param name="areEqual">Compares the results of two reads.</param>
-    /// <param name="getFirstId">Returns the first ID to write, given the initial data.</param>
     /// <param name="cancellationToken">A token to cancel the check. The topology is restored first.</param>
-    public async Task<(WriteReport Report, T Before, T After)> RunAsync<T>(
-        Func<Task<T>> read, Func<T, T, bool> areEqual, Func<T, int> getFirstId, CancellationToken cancellationToken)
+    public async Task<(WriteReport Report, T Before, T After)> RunAsync(CancellationToken cancellationToken)
     {
         topology.Validate(fault.Definition);
 
@@ -65,16 +56,45 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
             throw CreateUnhealthyFailure("before the check");
         }
 
-        var before = await ReadAsync(read, areEqual, cancellationToken).ConfigureAwait(false);
+        var before = await _reader.ReadSettledAsync(_ => false, "before the fault", cancellationToken).ConfigureAwait(false);
+        var writer = new CheckWriter(write, data.GetFirstId(before), _recorder, options, _time);
+        var target = options.SkipControl ? null : await RunControlAsync(writer, before, cancellationToken).ConfigureAwait(false);
+        var (report, after) = await RunWithFaultAsync(writer, target, before, cancellationToken).ConfigureAwait(false);
+        if (data.Compare(report, before, after).IsMissingWrites)
+        {
+            if (!options.SkipControl && WriteLedger.HaveOverlap(report.Writes))
+            {
+                await RunOverlapControlAsync(writer.NextId, after, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (_reader.HasSeenLateWrites && options.WaitsForMissingWrites)
+            {
+                _warnings.Add(
+                    $"Some writes appeared only after they were acknowledged. If that can take more than {Format(options.DrainTimeout)}, "
+                    + $"increase {nameof(options.DrainTimeout)}.");
+            }
+        }
+
+        return (report with { Warnings = _warnings }, before, after);
+    }
+
+    /// <summary>Writes during the fault, and reads the data back. The target is null if no control run has selected it.</summary>
+    private async Task<(WriteReport Report, T After)> RunWithFaultAsync(
+        CheckWriter writer, FaultTarget? target, T before, CancellationToken cancellationToken)
+    {
         try
         {
-            var writer = new CheckWriter(write, _recorder, options, _time);
-            await WriteDuringFaultAsync(writer, getFirstId(before), cancellationToken).ConfigureAwait(false);
+            await WriteWhileAsync(writer, token => RunFaultAsync(target, token), cancellationToken).ConfigureAwait(false);
+            _recorder.StopWriting();
             await writer.DrainAsync(cancellationToken).ConfigureAwait(false);
 
             // Take the snapshot first. A write that is acknowledged after the read would otherwise appear to be lost.
-            var report = _recorder.GetSnapshot();
-            return (report, before, await ReadAsync(read, areEqual, cancellationToken).ConfigureAwait(false));
+            var report = _recorder.GetSnapshot(includeUnfinished: true);
+
+            // Verify the reads again, because an app may fall back to a cache after an error.
+            return await ReadsReachTopologyAsync(AfterFault, cancellationToken).ConfigureAwait(false)
+                ? (report, await ReadBackAsync(report, before, AfterFault, cancellationToken).ConfigureAwait(false))
+                : throw CreateCachedReadsFailure(AfterFault, hasWrites: true);
         }
         finally
         {
@@ -82,24 +102,35 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
         }
     }
 
-    private static string Format(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.##} s");
+    private Task<T> ReadBackAsync(WriteReport report, T before, string when, CancellationToken cancellationToken) =>
+        _reader.ReadSettledAsync(
+            after => options.WaitsForMissingWrites && data.Compare(report, before, after).IsMissingWrites, when, cancellationToken);
 
-    /// <summary>Runs the writer, the observer and the fault concurrently until one of them ends, and then stops the others.</summary>
-    private async Task WriteDuringFaultAsync(CheckWriter writer, int firstId, CancellationToken cancellationToken)
+    /// <summary>Runs the writer, the observer and an operation concurrently until one of them ends, and then stops the others.</summary>
+    private async Task WriteWhileAsync(CheckWriter writer, Func<CancellationToken, Task> operation, CancellationToken cancellationToken)
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task[] tasks = [RunFaultAsync(stopping.Token), writer.RunAsync(firstId, stopping.Token), ObserveAsync(stopping.Token)];
+        Task[] tasks = [operation(stopping.Token), writer.RunAsync(stopping.Token), ObserveAsync(stopping.Token)];
         var first = await Task.WhenAny(tasks).ConfigureAwait(false);
         await stopping.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _recorder.StopWriting();
         cancellationToken.ThrowIfCancellationRequested();
         await first.ConfigureAwait(false);
     }
 
-    private async Task RunFaultAsync(CancellationToken cancellationToken)
+    private async Task RunFaultAsync(FaultTarget? target, CancellationToken cancellationToken)
     {
-        var target = await WarmUpAsync(cancellationToken).ConfigureAwait(false);
+        if (target is null)
+        {
+            var warmUp = await WarmUpAsync(cancellationToken).ConfigureAwait(false);
+            target = await SelectTargetAsync(warmUp, allowsBatches: false, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            // Wait until the writer has resumed, so that the pause for the control's read-back doesn't count as downtime.
+            await WaitForAcknowledgmentAsync(_recorder.Now, cancellationToken).ConfigureAwait(false);
+        }
+
         var running = new RunningFault(topology, fault.Definition, target);
         _suspension = topology.Controller.RepairSuspension.Suspend();
         var held = HoldFaultAsync(running, target, cancellationToken);
@@ -122,34 +153,6 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
         }
     }
 
-    /// <summary>Waits until writes succeed, and selects the target by observing which primary receives them.</summary>
-    private async Task<FaultTarget> WarmUpAsync(CancellationToken cancellationToken)
-    {
-        await WaitForAcknowledgmentAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-        var shards = topology.GetShards(await topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false));
-        var acknowledged = 0;
-        var changes = await topology.CountChangesAsync(
-            shards,
-            async () =>
-            {
-                var start = _recorder.Now;
-                await Task.Delay(options.WarmUp, _time, cancellationToken).ConfigureAwait(false);
-                await WaitForAcknowledgmentAsync(start, cancellationToken).ConfigureAwait(false);
-                acknowledged = _recorder.CountAcknowledged(start);
-            },
-            cancellationToken).ConfigureAwait(false);
-
-        var target = FaultTargeting.Select(fault.Definition, shards, changes) ?? throw CreateUnhealthyFailure("during the warm-up");
-        var reachedTopology = changes.Values.Sum() * MaxWritesPerChange >= acknowledged;
-        return reachedTopology && changes.GetValueOrDefault(target.Shard.Primary) > 0
-            ? target
-            : throw new FaultCheckException(
-                $"The fault '{fault.Definition.Describe(target.Node)}' would meet no traffic, because the acknowledged writes "
-                + (reachedTopology
-                    ? $"went to {changes.MaxBy(node => node.Value).Key} and not to {target.Shard.Primary}. Target a key that they use."
-                    : $"didn't change any data in {topology.Name}. Make sure that the code under test writes to this topology."));
-    }
-
     private async Task WaitForAcknowledgmentAsync(TimeSpan since, CancellationToken cancellationToken)
     {
         var timeout = ClientTimeout + options.Interval;
@@ -163,10 +166,11 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
     /// <summary>Injects the fault and waits for its duration. Promotes a replica meanwhile if the topology needs an operator.</summary>
     private async Task HoldFaultAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)
     {
-        _recorder.StartFault(target.Node);
+        _recorder.StartInjection(target.Node);
         await running.StartAsync(
-            () => WaitForNewWriteAsync(fault.Definition.ActionDelay + options.WriteTimeout, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+            _recorder.StartFault,
+            () => WaitForNewWriteAsync(fault.Definition.ActionDelay + options.WriteTimeout, cancellationToken),
+            cancellationToken).ConfigureAwait(false);
         var end = _recorder.Now + Duration;
         if (topology.Resource.NeedsOperator && options.OperatorDelay < Duration
             && FaultTargeting.GetReplacements(fault.Definition, target) is { Count: > 0 } replicas
@@ -214,7 +218,7 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
             _suspension!.Dispose();
             if (!await topology.WaitUntilHealthyAsync(SettlingTime, RepairTimeout, CancellationToken.None).ConfigureAwait(false))
             {
-                throw CreateUnhealthyFailure("after the fault");
+                throw CreateUnhealthyFailure(AfterFault);
             }
         }
 
@@ -241,43 +245,6 @@ internal sealed class WriteCheck(ExperimentTopology topology, Fault fault, Func<
             options.Progress?.Invoke(_recorder.GetSnapshot());
             await Task.Delay(ExperimentTopology.PollInterval, _time, cancellationToken).ConfigureAwait(false);
         }
-    }
-
-    /// <summary>
-    /// Reads until two consecutive reads agree, so that a write that lands late or a replica that is catching up doesn't affect the result.
-    /// Failed reads are retried, because the client may still be reconnecting.
-    /// </summary>
-    private async Task<T> ReadAsync<T>(Func<Task<T>> read, Func<T, T, bool> areEqual, CancellationToken cancellationToken)
-    {
-        Task<T>? previous = null;
-        Exception? lastFailure = null;
-        for (var end = _recorder.Now + ClientTimeout; end - _recorder.Now is var remaining && remaining > TimeSpan.Zero;)
-        {
-            try
-            {
-                var current = Task.Run(read, cancellationToken);
-                var data = await current.WaitAsync(remaining, _time, cancellationToken).ConfigureAwait(false);
-                if (previous is not null && areEqual(await previous.ConfigureAwait(false), data))
-                {
-                    return data;
-                }
-
-                (previous, lastFailure) = (current, null);
-            }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                lastFailure = failure;
-            }
-
-            await Task.Delay(ExperimentTopology.PollInterval, _time, cancellationToken).ConfigureAwait(false);
-        }
-
-        throw new FaultCheckException(
-            lastFailure is null
-                ? $"The data kept changing for {Format(ClientTimeout)} between reads. Make sure that only the check writes it."
-                : $"The data couldn't be read within {Format(ClientTimeout)}, {(_suspension is null ? "before" : "after")} the fault: "
-                    + lastFailure.Message,
-            lastFailure);
     }
 
     /// <summary>Waits until a write that starts after this call is acknowledged. Returns false if the timeout elapses first.</summary>

@@ -42,6 +42,10 @@ internal static class WriteLedger
             ? lost.Max(write => write.End!.Value) - lost.Min(write => write.Start)
             : TimeSpan.Zero;
 
+    /// <summary>Determines whether a write started before the previous one had finished.</summary>
+    public static bool HaveOverlap(IReadOnlyList<CheckedWrite> writes) =>
+        writes.Zip(writes.Skip(1)).Any(pair => pair.First.End is null || pair.First.End > pair.Second.Start);
+
     /// <summary>Formats ascending IDs as ranges, such as <c>3, 7-9</c>.</summary>
     public static string FormatRanges(IEnumerable<int> ids)
     {

@@ -39,8 +39,15 @@ public sealed record WriteReport
     /// <summary>Gets the IDs that are present although their writes were refused, or although they were never written.</summary>
     public IReadOnlyList<int> Unexpected => [.. GetIds(WriteOutcome.Unexpected).Concat(NeverWritten).Order()];
 
+    /// <summary>Gets the IDs that are present although their writes returned an error.</summary>
+    public IReadOnlyList<int> FailedButApplied => [.. Writes.Where(write => write.HasFailed && write.Copies > 0).Select(write => write.Id)];
+
+    /// <summary>Gets the reasons to doubt the result, if any. <see cref="ToString"/> and the messages of assertions include them.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
     /// <summary>Gets the longest gap between acknowledged writes from the start of the fault until the check stopped writing.</summary>
-    public TimeSpan Downtime => FaultStart is { } start ? WriteLedger.GetDowntime(Writes, start, Elapsed) : TimeSpan.Zero;
+    public TimeSpan Downtime =>
+        (InjectionStart ?? FaultStart) is { } start ? WriteLedger.GetDowntime(Writes, start, Elapsed) : TimeSpan.Zero;
 
     /// <summary>Gets the time from the first lost write to the last, or zero if none was lost.</summary>
     public TimeSpan LossWindow => WriteLedger.GetLossWindow(Writes);
@@ -48,6 +55,10 @@ public sealed record WriteReport
     /// <summary>Gets the name of the targeted node, or null if the fault hasn't started.</summary>
     internal string? Target { get; init; }
 
+    /// <summary>Gets the time at which the injection began. The fault can't have affected any earlier write.</summary>
+    internal TimeSpan? InjectionStart { get; init; }
+
+    /// <summary>Gets the time from which the fault was in effect.</summary>
     internal TimeSpan? FaultStart { get; init; }
 
     internal TimeSpan? FaultEnd { get; init; }
@@ -90,16 +101,34 @@ public sealed record WriteReport
         }
     }
 
+    /// <summary>
+    /// Verifies that no write that returned an error was applied. Use it for an app that promises to undo failed writes. Most apps can't,
+    /// because Redis may have run a command whose reply was lost.
+    /// </summary>
+    /// <inheritdoc cref="AssertNoneLostOrDuplicated" path="/exception"/>
+    public void AssertNoFailedWritesApplied()
+    {
+        if (FailedButApplied is { Count: > 0 } ids)
+        {
+            throw TimelineFile.CreateFailure(this, [DescribeIds("Failed but applied", ids)]);
+        }
+    }
+
     /// <summary>Saves the timeline as a self-contained HTML file, replacing any existing file.</summary>
     /// <param name="path">The path of the file. Its directory is created if necessary.</param>
     public void SaveTimeline(string path) => TimelineFile.Save(path, this, DescribeViolations());
 
-    /// <summary>Returns the number of writes with each outcome, the downtime, and the loss window.</summary>
+    /// <summary>Returns the number of writes with each outcome, the downtime, the loss window, and any warnings.</summary>
     public override string ToString()
     {
         var counts = Writes.CountBy(write => write.Outcome).OrderBy(count => count.Key)
             .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Value} {TimelineSvg.GetName(count.Key)}"));
-        return $"{Topology}, {Fault}: {string.Join(", ", counts.DefaultIfEmpty("no writes"))}; {DescribeTimes()}";
+        return $"{Topology}, {Fault}: {string.Join(", ", counts.DefaultIfEmpty("no writes"))}; "
+            + (FailedButApplied.Count is > 0 and var applied
+                ? string.Create(CultureInfo.InvariantCulture, $"{applied} failed but applied; ")
+                : null)
+            + DescribeTimes()
+            + string.Concat(Warnings.Select(warning => $"\nWarning: {warning}"));
     }
 
     internal string DescribeTimes() => string.Create(CultureInfo.InvariantCulture, $"downtime {Downtime.TotalSeconds:0.0#} s")
@@ -116,9 +145,11 @@ public sealed record WriteReport
     /// <summary>Converts a time to seconds since the start of the fault. During the warm-up, the present is the origin.</summary>
     internal double ToSeconds(TimeSpan time) => (time - (FaultStart ?? Elapsed)).TotalSeconds;
 
-    private static TimelineEvent[] CreateEvent(TimeSpan? time, string description) => time is { } at ? [new(at, description)] : [];
+    /// <summary>Returns the findings that fail <see cref="AssertNoneLostOrDuplicated"/>.</summary>
+    internal List<string> DescribeViolations() => [.. DescribeWrongData(), .. DescribeOutage()];
 
-    internal List<string> DescribeViolations()
+    /// <summary>Returns a finding for each kind of lost, duplicated or unexpected ID.</summary>
+    internal string[] DescribeWrongData()
     {
         (string Name, IReadOnlyList<int> Ids)[] kinds =
         [
@@ -128,13 +159,13 @@ public sealed record WriteReport
             ("Rejected but present", GetIds(WriteOutcome.Unexpected)),
             ("Present but never written", NeverWritten),
         ];
-        return
-        [
-            .. kinds.Where(kind => kind.Ids.Count > 0).Select(kind =>
-                string.Create(CultureInfo.InvariantCulture, $"{kind.Name} ({kind.Ids.Count}): {WriteLedger.FormatRanges(kind.Ids)}")),
-            .. DescribeOutage(),
-        ];
+        return [.. kinds.Where(kind => kind.Ids.Count > 0).Select(kind => DescribeIds(kind.Name, kind.Ids))];
     }
+
+    private static string DescribeIds(string name, IReadOnlyList<int> ids) =>
+        string.Create(CultureInfo.InvariantCulture, $"{name} ({ids.Count}): {WriteLedger.FormatRanges(ids)}");
+
+    private static TimelineEvent[] CreateEvent(TimeSpan? time, string description) => time is { } at ? [new(at, description)] : [];
 
     private int[] GetIds(WriteOutcome outcome) => [.. Writes.Where(write => write.Outcome == outcome).Select(write => write.Id)];
 }

@@ -84,7 +84,9 @@ internal sealed class IsolationRound(TestTopology topology, IReadOnlyList<Scenar
                 : new RedisLibWriter(topology.Options, key, scenario.Waits);
 
             await WarmUpAsync(writer);
-            var options = new WriteCheckOptions { Interval = TimeSpan.FromSeconds(1.0 / rate) };
+
+            // A control run would make the writers inject their faults at different times.
+            var options = new WriteCheckOptions { Interval = TimeSpan.FromSeconds(1.0 / rate), SkipControl = true };
             var report = await topology.CheckWritesAsync(
                 RedisTopologies.Fault.IsolatePrimary(index == 0 ? duration : duration - HealMargin).ForKey(key),
                 async id =>

@@ -13,8 +13,11 @@ internal sealed class IdList(RedisOptions options, string? key = null) : IAsyncD
     public string Key { get; } = key ?? $"ids:{Guid.NewGuid():N}";
 
     /// <summary>Creates a list whose commands don't time out when a busy machine stalls, so that only a fault can fail them.</summary>
-    public static IdList WithLongTimeouts(TestTopology topology) =>
-        new(topology.Options with { ConnectTimeout = LongTimeout, CommandTimeout = LongTimeout, OperationTimeout = 2 * LongTimeout });
+    public static IdList WithLongTimeouts(TestTopology topology, Func<RedisOptions, RedisOptions>? configure = null)
+    {
+        var options = configure?.Invoke(topology.Options) ?? topology.Options;
+        return new(options with { ConnectTimeout = LongTimeout, CommandTimeout = LongTimeout, OperationTimeout = 2 * LongTimeout });
+    }
 
     public async Task AddAsync(int id) => await Client.ExecuteAsync(RedisCommand.Create("RPUSH", Key, id));
 

@@ -111,6 +111,7 @@ public sealed class KnownOutcomeTests(FaultyReplication shared)
                 WriteTimeout = TimeSpan.FromMilliseconds(50),
                 WarmUp = TimeSpan.FromMilliseconds(100),
                 DrainTimeout = TimeSpan.FromSeconds(4),
+                SkipControl = true,
                 TimelineDirectory = directory,
             });
 
@@ -130,6 +131,7 @@ public sealed class KnownOutcomeTests(FaultyReplication shared)
         Assert.Equal(
             Ids(Fate.FailedButPresent, Fate.HangsButPresent),
             report.Writes.Where(write => write is { Outcome: WriteOutcome.Unknown, Copies: 1 }).Select(write => write.Id));
+        Assert.Equal(Ids(Fate.FailedButPresent, Fate.DoubledAndFailed, Fate.RefusedButPresent), report.FailedButApplied);
 
         var failure = Record.Exception(report.AssertNoneLostOrDuplicated);
         Assert.Equal(lost.Length + Ids(Fate.Doubled, Fate.DoubledAndFailed, Fate.RefusedButPresent).Length > 0, failure is not null);

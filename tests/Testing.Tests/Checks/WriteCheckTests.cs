@@ -7,8 +7,12 @@ namespace Testing.Tests.Checks;
 [Collection(nameof(FaultyReplication))]
 public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
 {
-    private static readonly WriteCheckOptions Quick =
-        new() { WarmUp = TimeSpan.FromMilliseconds(200), OperatorDelay = TimeSpan.FromMilliseconds(200) };
+    private static readonly WriteCheckOptions Quick = new()
+    {
+        WarmUp = TimeSpan.FromMilliseconds(200),
+        OperatorDelay = TimeSpan.FromMilliseconds(200),
+        DrainTimeout = TimeSpan.FromSeconds(1),
+    };
 
     private readonly IdList _list = IdList.WithLongTimeouts(shared.Cache);
 
@@ -29,7 +33,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         var path = failure.Message.Split("Timeline: ")[1];
         Assert.Contains($"Operator demotes {master}", await File.ReadAllTextAsync(path), StringComparison.Ordinal);
         File.Delete(path);
-        Assert.Equal(report.Stored, (await _list.ReadAsync())!.Except(report.Unknown).Order());
+        Assert.Equal(report.Stored, (await _list.ReadAsync())!.Where(id => id <= report.Writes[^1].Id).Except(report.Unknown).Order());
         Assert.NotEqual(TimeSpan.Zero, report.LossWindow);
     }
 
@@ -84,7 +88,8 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
             await _list.AddAsync(id);
         }
 
-        var report = await shared.Cache.CheckWritesAsync(Fault.DropReply("RPUSH"), WriteAsync, _list.ReadAsync, Quick);
+        var report = await shared.Cache.CheckWritesAsync(
+            Fault.DropReply("RPUSH"), WriteAsync, _list.ReadAsync, Quick with { SkipControl = true });
 
         Assert.Equal([1], report.Lost);
         Assert.Equal([2], report.Duplicated);
@@ -226,7 +231,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
             Fault.CutOffClients(duration),
             id => id == first ? Task.WhenAll(_list.AddAsync(id), _list.AddAsync(-1)) : _list.AddAsync(id),
             _list.ReadAsync,
-            Quick);
+            Quick with { SkipControl = true });
 
         Assert.Equal([-1], report.Unexpected);
         Assert.InRange(report.Downtime, duration * 0.9, TimeSpan.MaxValue);

@@ -1,0 +1,94 @@
+using RedisTopologies;
+
+namespace Testing.Tests.Checks;
+
+/// <summary>Tests apps and conditions that could lead a check to a wrong verdict.</summary>
+[Collection(nameof(FaultyReplication))]
+public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetime
+{
+    public Task InitializeAsync() => shared.Cache.RecoverAsync();
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Fact]
+    public async Task A_near_cache_passes_but_does_not_excuse_another_cache()
+    {
+        await using var app = new CheckedApp(shared.Cache, isCounter: true, options => options with { NearCache = new() });
+        var memory = string.Empty;
+        app.Write = async id =>
+        {
+            await app.StoreAsync(id);
+            memory = await app.LoadAsync();
+        };
+
+        (await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options)).AssertNoneLostOrDuplicated();
+
+        app.Read = () => Task.FromResult(memory);
+        Assert.Equal(FaultCheckFailure.CachedReads, await app.GetFailureAsync(CheckedApp.HarmlessFault, CheckedApp.Options));
+        (await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options with { AllowCachedReads = true })).AssertNoneLostOrDuplicated();
+    }
+
+    [Fact]
+    public async Task A_check_fails_if_the_app_falls_back_to_a_cache_after_an_error()
+    {
+        await using var app = new CheckedApp(shared.Cache, isCounter: false);
+        var (memory, hasFailed) = (string.Empty, false);
+        app.Write = async id =>
+        {
+            hasFailed |= await Record.ExceptionAsync(() => app.StoreAsync(id)) is not null;
+            memory = app.Add(memory, id);
+        };
+        app.Read = () => hasFailed ? Task.FromResult(memory) : app.LoadAsync();
+
+        Assert.Equal(FaultCheckFailure.CachedReads, await app.GetFailureAsync(Fault.DropReply(app.WriteCommand), CheckedApp.Options));
+        Assert.True(hasFailed);
+    }
+
+    [Fact]
+    public async Task A_race_that_only_the_fault_exposes_fails_the_control()
+    {
+        // The fault delays every request beyond the write timeout, so that the requests read and overwrite the same value.
+        await using var app = new CheckedApp(shared.Cache, isCounter: true);
+        app.Write = async id => await app.OverwriteAsync(app.Add(await app.LoadAsync(), id));
+
+        var failure = await app.GetFailureAsync(
+            Fault.CutOffClients(TimeSpan.FromSeconds(2)),
+            CheckedApp.Options with { WriteTimeout = TimeSpan.FromMilliseconds(400), DrainTimeout = TimeSpan.FromSeconds(1) });
+
+        Assert.Equal(FaultCheckFailure.ControlFailed, failure);
+    }
+
+    [Fact]
+    public async Task Snapshots_and_reads_without_a_key_lookup_do_not_mislead_a_check()
+    {
+        // Each ID is a key, and each write is followed by a snapshot, so that no change is ever unsaved.
+        var (master, prefix) = (await shared.Cache.MasterAsync(), $"{Guid.NewGuid():N}:");
+        async Task WriteAsync(int id)
+        {
+            await master.AskAsync("SET", $"{prefix}{id}", 1);
+            await master.AskAsync("SAVE");
+        }
+
+        async Task<int[]?> ReadAsync() =>
+            [.. (await master.AskAsync("KEYS", $"{prefix}*")).AsArray().Select(key => int.Parse(key.AsString()[prefix.Length..]))];
+
+        var report = await shared.Cache.CheckWritesAsync(CheckedApp.HarmlessFault, WriteAsync, ReadAsync, CheckedApp.Options);
+
+        report.AssertNoneLostOrDuplicated();
+    }
+
+    [Fact]
+    public async Task No_write_is_stored_between_the_recorded_start_and_end_of_a_cut()
+    {
+        await using var list = IdList.WithLongTimeouts(shared.Cache);
+
+        var report = await shared.Cache.CheckWritesAsync(
+            Fault.CutOffClients(TimeSpan.FromMilliseconds(300)),
+            list.AddAsync,
+            list.ReadAsync,
+            CheckedApp.Options with { Interval = TimeSpan.FromMilliseconds(1) });
+
+        var times = report.Events.Where(one => one.Description.StartsWith("Fault", StringComparison.Ordinal)).ToArray();
+        Assert.DoesNotContain(report.Writes, write => write.Start > times[0].Time && write.End < times[1].Time);
+    }
+}
