@@ -24,18 +24,24 @@ internal static class ResourceReadiness
     [
         .. model.Resources.OfType<IResourceWithWaitSupport>()
             .Where(resource => !resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
-            .Select(resource => WaitForAsync(resource, notifications, cancellationToken)),
+            .Select(resource => WaitForAsync(model, resource, notifications, cancellationToken)),
     ];
 
     private static async Task WaitForAsync(
-        IResource resource, ResourceNotificationService notifications, CancellationToken cancellationToken)
+        DistributedApplicationModel model,
+        IResource resource,
+        ResourceNotificationService notifications,
+        CancellationToken cancellationToken)
     {
+        bool HasCompleted() =>
+            notifications.TryGetCurrentState(resource.Name, out var state) && ServiceWatcher.HasCompleted(model, resource, state.Snapshot);
+
         try
         {
             await notifications.WaitForResourceHealthyAsync(resource.Name, WaitBehavior.StopOnResourceUnavailable, cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (DistributedApplicationException) when (HasExitedSuccessfully(resource, notifications))
+        catch (DistributedApplicationException) when (HasCompleted())
         {
             return;
         }
@@ -49,16 +55,12 @@ internal static class ResourceReadiness
             var first = await Task.WhenAny(responded, exited).ConfigureAwait(false);
             await linkedSource.CancelAsync().ConfigureAwait(false);
             await first.ConfigureAwait(false);
-            if (first == exited)
+            if (first == exited && !HasCompleted())
             {
                 throw new DistributedApplicationException($"{resource.Name} exited before it responded at {endpoint.Url}.");
             }
         }
     }
-
-    /// <summary>Determines whether a resource has exited successfully, as a database migration job would.</summary>
-    private static bool HasExitedSuccessfully(IResource resource, ResourceNotificationService notifications) =>
-        notifications.TryGetCurrentState(resource.Name, out var state) && state.Snapshot.ExitCode == 0;
 
     /// <summary>
     /// Polls an address until it returns any HTTP response. A successful connection isn't enough, because Aspire's proxy accepts

@@ -33,6 +33,8 @@ public sealed class TestApplication : IAsyncDisposable
 
     private readonly RecentLogs _lines;
     private readonly Action<string>? _output;
+    private readonly ServiceWatcher _services;
+    private readonly CancellationTokenSource _watching = new();
     private IReadOnlyList<TestTopology> _topologies = [];
     private bool _isDisposed;
 
@@ -41,6 +43,8 @@ public sealed class TestApplication : IAsyncDisposable
         Application = application;
         _lines = lines;
         _output = output;
+        _services = new ServiceWatcher(Model, lines);
+        _ = _services.WatchAsync(Notifications, _watching.Token);
     }
 
     /// <summary>Gets the underlying Aspire application, for operations that this class doesn't provide.</summary>
@@ -64,7 +68,7 @@ public sealed class TestApplication : IAsyncDisposable
     /// <c>ITestOutputHelper</c>.
     /// </param>
     /// <exception cref="DistributedApplicationException">
-    /// A resource failed to start. The message includes the <see cref="Report"/>.
+    /// A resource failed to start, or a service exited unexpectedly. The message includes the <see cref="Report"/>.
     /// </exception>
     /// <exception cref="TimeoutException">
     /// A resource didn't become healthy within three minutes. The message includes the <see cref="Report"/>.
@@ -167,10 +171,12 @@ public sealed class TestApplication : IAsyncDisposable
 
     /// <summary>Waits until a condition is true, checking it whenever a resource changes.</summary>
     /// <exception cref="TimeoutException">The condition wasn't met in time. The message includes the <see cref="Report"/>.</exception>
-    internal async Task WaitUntilAsync(string description, Func<bool> condition, TimeSpan? within = null)
+    internal async Task WaitUntilAsync(
+        string description, Func<bool> condition, TimeSpan? within = null, CancellationToken cancellationToken = default)
     {
         var time = within ?? ChangeTimeout;
-        using var timeout = new CancellationTokenSource(time);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(time);
         try
         {
             await foreach (var _ in Notifications.WatchAsync(timeout.Token).ConfigureAwait(false))
@@ -186,8 +192,22 @@ public sealed class TestApplication : IAsyncDisposable
             // Fall through to throw a TimeoutException that includes the report.
         }
 
+        cancellationToken.ThrowIfCancellationRequested();
         throw new TimeoutException($"The condition was not met within {time.TotalSeconds} s: {description}\n{Report}");
     }
+
+    /// <inheritdoc cref="ServiceWatcher.GuardAsync{T}"/>
+    internal Task<T> GuardAsync<T>(Func<CancellationToken, Task<T>> operation, CancellationToken cancellationToken) =>
+        _services.GuardAsync(operation, cancellationToken);
+
+    /// <inheritdoc cref="ServiceWatcher.GuardAsync{T}"/>
+    internal Task GuardAsync(Func<CancellationToken, Task> operation, CancellationToken cancellationToken) => _services.GuardAsync(
+        async token =>
+        {
+            await operation(token).ConfigureAwait(false);
+            return true;
+        },
+        cancellationToken);
 
     /// <summary>Determines whether a resource has a command with the specified name.</summary>
     internal static bool HasCommand(IResource resource, string command) =>
@@ -221,13 +241,7 @@ public sealed class TestApplication : IAsyncDisposable
         using var timeout = new CancellationTokenSource(StartTimeout);
         try
         {
-            await Application.StartAsync(timeout.Token).ConfigureAwait(false);
-            await foreach (var ready in Task.WhenEach(ResourceReadiness.WaitForAll(Model, Notifications, timeout.Token))
-                .ConfigureAwait(false))
-            {
-                await ready.ConfigureAwait(false);
-            }
-
+            await GuardAsync(StartResourcesAsync, timeout.Token).ConfigureAwait(false);
             _topologies = await Task.WhenAll(Model.Resources.OfType<RedisTopologyResource>().Select(async topology =>
                 new TestTopology(
                     this, topology, (await topology.ConnectionStringExpression.GetValueAsync(timeout.Token).ConfigureAwait(false))!)))
@@ -247,10 +261,22 @@ public sealed class TestApplication : IAsyncDisposable
             // Cancel any readiness checks that are still running.
             await timeout.CancelAsync().ConfigureAwait(false);
         }
+
+        async Task StartResourcesAsync(CancellationToken cancellationToken)
+        {
+            await Application.StartAsync(cancellationToken).ConfigureAwait(false);
+            await foreach (var ready in Task.WhenEach(ResourceReadiness.WaitForAll(Model, Notifications, timeout.Token))
+                .WithCancellation(cancellationToken).ConfigureAwait(false))
+            {
+                await ready.ConfigureAwait(false);
+            }
+        }
     }
 
     private async Task StopAsync()
     {
+        await _watching.CancelAsync().ConfigureAwait(false);
+        _watching.Dispose();
         using var timeout = new CancellationTokenSource(StopTimeout);
         try
         {

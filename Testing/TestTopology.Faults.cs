@@ -19,7 +19,8 @@ public sealed partial class TestTopology
         Func<int, Task> write,
         Func<Task<int[]?>> readBack,
         WriteCheckOptions? options = null,
-        CancellationToken cancellationToken = default) => Runner.CheckWritesAsync(fault, write, readBack, options, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+        _application.GuardAsync(token => Runner.CheckWritesAsync(fault, write, readBack, options, token), cancellationToken);
 
     /// <inheritdoc cref="FaultRunner.CheckWritesAsync"/>
     /// <remarks>A write counts as acknowledged only if its response has a successful status code.</remarks>
@@ -32,7 +33,7 @@ public sealed partial class TestTopology
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(write);
-        return Runner.CheckWritesAsync(fault, id => EnsureSuccessAsync(write(id)), readBack, options, cancellationToken);
+        return CheckWritesAsync(fault, id => EnsureSuccessAsync(write(id)), readBack, options, cancellationToken);
     }
 
     /// <inheritdoc cref="FaultRunner.CheckCounterAsync"/>
@@ -42,7 +43,8 @@ public sealed partial class TestTopology
         Func<Task> increment,
         Func<Task<long>> readBack,
         WriteCheckOptions? options = null,
-        CancellationToken cancellationToken = default) => Runner.CheckCounterAsync(fault, increment, readBack, options, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+        _application.GuardAsync(token => Runner.CheckCounterAsync(fault, increment, readBack, options, token), cancellationToken);
 
     /// <inheritdoc cref="FaultRunner.CheckCounterAsync"/>
     /// <remarks>An increment counts as acknowledged only if its response has a successful status code.</remarks>
@@ -55,7 +57,7 @@ public sealed partial class TestTopology
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(increment);
-        return Runner.CheckCounterAsync(fault, () => EnsureSuccessAsync(increment()), readBack, options, cancellationToken);
+        return CheckCounterAsync(fault, () => EnsureSuccessAsync(increment()), readBack, options, cancellationToken);
     }
 
     private static async Task EnsureSuccessAsync(Task<HttpResponseMessage> request)

@@ -115,14 +115,16 @@ public sealed partial class TestTopology
             await Runner.DemoteIfDeposedAsync(node).ConfigureAwait(false);
         }
 
-        await WaitUntilHealthyAsync().ConfigureAwait(false);
+        await WaitUntilAsync(topology => topology.IsHealthy).ConfigureAwait(false);
     }
 
     /// <summary>Waits until every node is running and has its expected role.</summary>
     /// <exception cref="TimeoutException">
     /// The topology didn't become healthy within one minute. The message includes the <see cref="TestApplication.Report"/>.
     /// </exception>
-    public Task WaitUntilHealthyAsync() => WaitUntilAsync(topology => topology.IsHealthy);
+    /// <exception cref="DistributedApplicationException">A service has exited unexpectedly.</exception>
+    public Task WaitUntilHealthyAsync() => _application.GuardAsync(
+        token => _application.WaitUntilAsync($"{Name} is healthy", () => IsHealthy, within: null, token), CancellationToken.None);
 
     /// <summary>Waits until a condition is true, such as <c>cache =&gt; cache.Node("cache-1").Role == "replica"</c>.</summary>
     /// <param name="condition">The condition, which is evaluated whenever a resource changes.</param>

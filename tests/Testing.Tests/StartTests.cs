@@ -1,4 +1,7 @@
+using RedisTopologies;
 using RedisTopologies.Testing;
+using Testing.Tests.Checks;
+using TestServers;
 
 namespace Testing.Tests;
 
@@ -26,6 +29,48 @@ public sealed class StartTests
             app.AddExecutable("api", "sh", ".", "-c", "echo no such table; exit 3").WithHttpEndpoint()));
         Assert.Contains("api: Finished, exit code 3", failure.Message, StringComparison.Ordinal);
         Assert.Contains("api: no such table", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_service_that_crashes_after_it_became_healthy_ends_the_wait_for_the_others()
+    {
+        var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
+        {
+            app.AddExecutable("worker", "sh", ".", "-c", "sleep 2; echo no certificate; exit 7");
+            app.AddExecutable("api", "sleep", ".", "600").WithHttpEndpoint();
+        }));
+        Assert.StartsWith("worker exited with code 7.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("no certificate", failure.Message.Split("Resources:")[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_check_ends_when_a_service_crashes_but_not_when_the_test_stops_one()
+    {
+        var directory = Directory.CreateTempSubdirectory("crash");
+        var trigger = Path.Combine(directory.FullName, "crash");
+        await using var application = await TestApplication.StartAsync(app =>
+        {
+            app.AddRedisServer("cache").WithRuntime(RedisRuntime.Process);
+            app.AddExecutable("api", "sh", ".", "-c", $"until [ -f '{trigger}' ]; do sleep 0.1; done; echo out of memory; exit 9");
+            app.AddExecutable("worker", "sleep", ".", "600").WaitForCompletion(app.AddExecutable("job", "sh", ".", "-c", "exit 2"), 2);
+        });
+        var (cache, commands) = (application.Topology("cache"), application.Application.ResourceCommands);
+        await commands.ExecuteCommandAsync("worker", KnownResourceCommands.StopCommand);
+        await application.Notifications.WaitForResourceAsync("worker", KnownResourceStates.TerminalStates);
+        await using var list = IdList.WithLongTimeouts(cache);
+
+        var check = cache.CheckWritesAsync(Fault.KillPrimary(TimeSpan.FromMinutes(5)), list.AddAsync, list.ReadAsync);
+        await cache.WaitUntilAsync(topology => topology.Masters.Count == 0 || check.IsCompleted);
+        await File.WriteAllTextAsync(trigger, string.Empty);
+
+        var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => check);
+        Assert.StartsWith("api exited with code 9.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("out of memory", failure.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<DistributedApplicationException>(cache.WaitUntilHealthyAsync);
+
+        directory.Delete(recursive: true);
+        await commands.ExecuteCommandAsync("api", KnownResourceCommands.StartCommand);
+        await Eventually.Is(async () => await Record.ExceptionAsync(cache.WaitUntilHealthyAsync) is null);
     }
 
     [Fact]
