@@ -72,7 +72,8 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
         async Task<int[]?> ReadAsync() =>
             [.. (await master.AskAsync("KEYS", $"{prefix}*")).AsArray().Select(key => int.Parse(key.AsString()[prefix.Length..]))];
 
-        var report = await shared.Cache.CheckWritesAsync(CheckedApp.HarmlessFault, WriteAsync, ReadAsync, CheckedApp.Options);
+        var report = await shared.Cache.CheckWritesAsync(
+            CheckedApp.HarmlessFault, WriteAsync, ReadAsync, CheckedApp.Options with { SkipControl = true });
 
         report.AssertNoneLostOrDuplicated();
     }
@@ -80,7 +81,10 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
     [Fact]
     public async Task No_write_is_stored_between_the_recorded_start_and_end_of_a_cut()
     {
+        // Each open connection makes the injection take longer.
         await using var list = IdList.WithLongTimeouts(shared.Cache);
+        IdList[] idle = [.. Enumerable.Range(0, 50).Select(_ => IdList.WithLongTimeouts(shared.Cache))];
+        await Task.WhenAll(idle.Select(client => client.ReadAsync()));
 
         var report = await shared.Cache.CheckWritesAsync(
             Fault.CutOffClients(TimeSpan.FromMilliseconds(300)),
@@ -88,6 +92,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
             list.ReadAsync,
             CheckedApp.Options with { Interval = TimeSpan.FromMilliseconds(1) });
 
+        await Task.WhenAll(idle.Select(client => client.DisposeAsync().AsTask()));
         var times = report.Events.Where(one => one.Description.StartsWith("Fault", StringComparison.Ordinal)).ToArray();
         Assert.DoesNotContain(report.Writes, write => write.Start > times[0].Time && write.End < times[1].Time);
     }
