@@ -94,7 +94,7 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
                 var list = await connection.QueryAsync(RedisCommand.Create("LRANGE", _key, 0, -1), canceled).ConfigureAwait(false);
                 return [.. list.AsArray().Select(id => int.Parse(id.AsString(), CultureInfo.InvariantCulture))];
             },
-            new WriteCheckOptions { Progress = progress },
+            WriteCheckOptions.Direct with { Progress = progress },
             canceled).ConfigureAwait(false);
     }
 
