@@ -105,6 +105,9 @@ internal static partial class HostingLog
     [LoggerMessage(32, LogLevel.Warning, "{Topology}: the resize didn't complete: {Reason}")]
     public static partial void NotResized(ILogger logger, string topology, string reason);
 
+    [LoggerMessage(48, LogLevel.Warning, "{Topology}: {Warning}")]
+    public static partial void ResizeWarning(ILogger logger, string topology, string warning);
+
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);
 

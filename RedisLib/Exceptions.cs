@@ -105,4 +105,11 @@ public sealed class RedisConfigurationException(string setting, string problem) 
 /// <param name="message">The error message, which identifies the node and the step that failed and suggests a fix.</param>
 /// <param name="innerException">The exception that caused this exception, if any.</param>
 public sealed class RedisAdministrationException(string message, Exception? innerException = null)
-    : RedisException(message, innerException);
+    : RedisException(message, innerException)
+{
+    /// <summary>
+    /// Gets a value indicating whether the operation is known to fail again until the data or the configuration changes, as when a resize
+    /// wouldn't fit into memory.
+    /// </summary>
+    public bool IsPermanent { get; init; }
+}

@@ -89,8 +89,8 @@ internal static class ResizeCommands
     {
         try
         {
-            var resize = await GetResizer(context, topology).ResizeAsync(choose, context.CancellationToken).ConfigureAwait(false);
-            return CommandResults.Success(ResizeText.DescribeResult(resize, topology));
+            return CommandResults.Success(
+                await GetResizer(context, topology).ResizeAsync(choose, context.CancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is DistributedApplicationException or RedisException)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
@@ -25,14 +26,23 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
 
     private readonly TopologyController _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
     private readonly Membership _membership = topology.Plan!.Membership;
+    private readonly ConcurrentQueue<string> _warnings = new();
 
-    private IRedisNodeResource[] Leaving => [.. topology.Members.Where(node => resize.Leaving.Contains(node.Name))];
+    /// <summary>The nodes to remove. After a rollback, these are the nodes that had joined.</summary>
+    private IReadOnlyList<string> _leaving = resize.Leaving;
+    private IReadOnlyList<RedisEndpoint>? _masters;
+
+    /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
+    public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
+
+    private IRedisNodeResource[] Leaving => [.. topology.Members.Where(node => _leaving.Contains(node.Name))];
 
     /// <summary>Adds the new nodes, moves slots and roles, and removes the leaving nodes.</summary>
     /// <exception cref="RedisException">A step failed, and may succeed later.</exception>
     /// <exception cref="DistributedApplicationException">A new node failed to start.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        _masters ??= (await _controller.PollAsync(cancellationToken).ConfigureAwait(false)).Masters;
         await StartNodesAsync(cancellationToken).ConfigureAwait(false);
         if (resize.Shards is { } shards)
         {
@@ -41,9 +51,50 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         else
         {
             await SynchronizeAsync(cancellationToken).ConfigureAwait(false);
+            await DetectFailoversAsync(cancellationToken).ConfigureAwait(false);
             await ReplaceMastersAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        await RemoveNodesAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public void Report(ReshardProgress value)
+    {
+        foreach (var warning in value.Warnings.Select(_controller.ReplaceAddresses).Except(_warnings, StringComparer.Ordinal))
+        {
+            _warnings.Enqueue(warning);
+        }
+
+        _membership.ResizeStep = _controller.ReplaceAddresses(value.Step) + (value.TotalSlots > 0
+            ? string.Create(CultureInfo.InvariantCulture, $" ({value.MovedSlots:N0} of {value.TotalSlots:N0} slots moved)")
+            : null);
+    }
+
+    /// <summary>Stops the nodes that have been removed.</summary>
+    public async Task StopNodesAsync()
+    {
+        var removed = topology.Nodes.Where(node => _leaving.Contains(node.Name)).Except(topology.Members);
+        if (await LifecycleCommands.RunOnNodesAsync(services, removed, LifecycleCommands.Stop, CancellationToken.None).ConfigureAwait(false)
+            is { } failure)
+        {
+            throw new RedisAdministrationException(failure.Message!);
+        }
+    }
+
+    /// <summary>Records the unplanned failovers since the previous check. A Raft group loses nothing when its leader changes.</summary>
+    private async Task DetectFailoversAsync(CancellationToken cancellationToken)
+    {
+        var masters = (await _controller.PollAsync(cancellationToken).ConfigureAwait(false)).Masters;
+        foreach (var master in topology.VotesOnMembership || _masters is not [_, ..] ? [] : masters.Except(_masters))
+        {
+            _warnings.Enqueue($"{_controller.GetName(master)} took over in a failover during the resize. Recent writes may be lost.");
+        }
+
+        _masters = masters.Count > 0 ? masters : _masters;
+    }
+
+    private async Task RemoveNodesAsync(CancellationToken cancellationToken)
+    {
         foreach (var node in Leaving)
         {
             await RemoveAsync(node, cancellationToken).ConfigureAwait(false);
@@ -54,22 +105,6 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         _membership.ResizeStep = "updating the node lists";
         await _controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None)
             .ConfigureAwait(false);
-    }
-
-    public void Report(ReshardProgress value) => _membership.ResizeStep = _controller.ReplaceAddresses(value.Step)
-        + (value.TotalSlots > 0
-            ? string.Create(CultureInfo.InvariantCulture, $" ({value.MovedSlots:N0} of {value.TotalSlots:N0} slots moved)")
-            : null);
-
-    /// <summary>Stops the nodes that have been removed.</summary>
-    public async Task StopNodesAsync()
-    {
-        var removed = topology.Nodes.Where(node => resize.Leaving.Contains(node.Name)).Except(topology.Members);
-        if (await LifecycleCommands.RunOnNodesAsync(services, removed, LifecycleCommands.Stop, CancellationToken.None).ConfigureAwait(false)
-            is { } failure)
-        {
-            throw new RedisAdministrationException(failure.Message!);
-        }
     }
 
     private async Task StartNodesAsync(CancellationToken cancellationToken)
@@ -97,9 +132,26 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     private async Task ReshardAsync(int shards, CancellationToken cancellationToken)
     {
         RedisEndpoint[] leaving = [.. Leaving.Select(node => _controller.GetEndpoint(node.Name))];
-        await _controller.ChangeAsync(
-            administrator => ((IClusterAdministrator)administrator).ReshardAsync(shards, leaving, this, cancellationToken),
-            cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await _controller.ChangeAsync(
+                administrator => ((IClusterAdministrator)administrator).ReshardAsync(shards, leaving, this, cancellationToken),
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
+        {
+            // Complete the rollback by removing the new nodes, unless they may still have keys.
+            var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+            if (observed is { Health: not TopologyHealth.Unhealthy, OpenSlots: [] }
+                && !resize.Joining.Select(_controller.GetEndpoint).Intersect(observed.Masters).Any())
+            {
+                _leaving = resize.Joining;
+                await RemoveNodesAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            throw;
+        }
+
         _membership.Masters = shards;
         await (leaving.Length > 0 ? WaitForClientsAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
     }
@@ -141,6 +193,7 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
                 var successor = new ResizeRules(topology, observed, _controller.GetEndpoint).FindSuccessor(node.Name, resize.Leaving)
                     ?? throw new RedisAdministrationException($"No synchronized replica can take over from {node.Name}.");
                 _membership.ResizeStep = $"failing over to {successor}";
+                _masters = [.. observed.Masters, _controller.GetEndpoint(successor)];
                 await _controller.FailOverAsync(successor, cancellationToken).ConfigureAwait(false);
                 await WaitForClientsAsync(cancellationToken).ConfigureAwait(false);
             }

@@ -37,12 +37,12 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
         }
     }
 
-    /// <summary>Resizes the topology, and returns what changed.</summary>
+    /// <summary>Resizes the topology, and returns a description of the result.</summary>
     /// <param name="choose">Determines the change from the current state.</param>
     /// <param name="cancellationToken">A token that cancels the resize, unless the AppHost is shutting down.</param>
     /// <exception cref="DistributedApplicationException">The resize was rejected, or its first attempt failed.</exception>
     /// <exception cref="RedisException">The resize was rejected.</exception>
-    public async Task<PendingResize> ResizeAsync(Func<ResizeRules, PendingResize> choose, CancellationToken cancellationToken)
+    public async Task<string> ResizeAsync(Func<ResizeRules, PendingResize> choose, CancellationToken cancellationToken)
     {
         await _commands.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -61,10 +61,8 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
             var attempt = Start(resize, isRetried: resize is not { Joining: [], Shards: null });
             await using (cancellationToken.Register(_canceled.Cancel).ConfigureAwait(false))
             {
-                await attempt.ConfigureAwait(false);
+                return await attempt.ConfigureAwait(false);
             }
-
-            return resize;
         }
         finally
         {
@@ -103,15 +101,15 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
     }
 
     /// <summary>Starts a resize in the background, and returns a task for the result of its first attempt.</summary>
-    private Task Start(PendingResize resize, bool isRetried)
+    private Task<string> Start(PendingResize resize, bool isRetried)
     {
-        var attempt = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var attempt = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         _canceled = new CancellationTokenSource();
         _running = Task.Run(() => RunAsync(resize, isRetried, attempt), CancellationToken.None);
         return attempt.Task;
     }
 
-    private async Task RunAsync(PendingResize resize, bool isRetried, TaskCompletionSource firstAttempt)
+    private async Task RunAsync(PendingResize resize, bool isRetried, TaskCompletionSource<string> firstAttempt)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(_canceled.Token, _stopping);
         var run = new ResizeRun(topology, resize, services, _time);
@@ -126,8 +124,8 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
                 await _controller.PublishAsync().ConfigureAwait(false);
                 while (await TryRunAsync(run, isRetried, either.Token).ConfigureAwait(false) is { } error)
                 {
-                    firstAttempt.TrySetException(new DistributedApplicationException(
-                        $"{error.TrimEnd('.')}. The resize continues in the background. To stop it, run 'cancel-resize'."));
+                    firstAttempt.TrySetException(new DistributedApplicationException(ResizeText.AddWarnings(
+                        $"{error.TrimEnd('.')}. The resize continues in the background. To stop it, run 'cancel-resize'.", run.Warnings)));
                     await Task.Delay(RetryDelay, _time, either.Token).ConfigureAwait(false);
                 }
 
@@ -138,7 +136,7 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
                 await (IsShuttingDown ? Task.CompletedTask : FinishAsync(run)).ConfigureAwait(false);
             }
 
-            firstAttempt.TrySetResult();
+            firstAttempt.TrySetResult(ResizeText.DescribeResult(resize, topology, run.Warnings));
         }
         catch (Exception failure)
         {
@@ -150,7 +148,7 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
                 HostingLog.NotResized(_controller.Logger, topology.Name, reason);
             }
 
-            firstAttempt.TrySetException(new DistributedApplicationException(reason, failure));
+            firstAttempt.TrySetException(new DistributedApplicationException(ResizeText.AddWarnings(reason, run.Warnings), failure));
         }
     }
 
@@ -162,7 +160,7 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
             await run.RunAsync(cancellationToken).ConfigureAwait(false);
             return null;
         }
-        catch (RedisException failure) when (isRetried)
+        catch (RedisException failure) when (isRetried && failure is not RedisAdministrationException { IsPermanent: true })
         {
             var error = _controller.ReplaceAddresses(failure.Message);
             HostingLog.NotResized(_controller.Logger, topology.Name, error);
@@ -173,6 +171,11 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
 
     private async Task FinishAsync(ResizeRun run)
     {
+        foreach (var warning in run.Warnings)
+        {
+            HostingLog.ResizeWarning(_controller.Logger, topology.Name, warning);
+        }
+
         // A resize that ends early may have removed some nodes already.
         await run.StopNodesAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Membership.Resize = null;

@@ -13,20 +13,24 @@ public interface IClusterAdministrator : IResizableAdministrator
     /// <remarks>
     /// Every step is derived from the current state of the nodes. To continue after an interruption, call the method again with the same
     /// arguments. Slots move atomically on Redis 8.4 or later and on Valkey 9 or later, and with <c>MIGRATE</c> on other servers.
+    /// Function libraries are copied with the slots. While slots move, their targets don't evict keys.
     /// </remarks>
     /// <param name="masters">The number of shards.</param>
     /// <param name="leaving">The data nodes that must end up without slots, so that they can be stopped.</param>
     /// <param name="progress">Receives the progress, possibly on several threads.</param>
     /// <param name="cancellationToken">A token to stop moving slots. The slots that have already moved stay where they are.</param>
-    /// <exception cref="RedisException">The data wouldn't fit, or the cluster made no progress for a minute.</exception>
+    /// <exception cref="RedisException">
+    /// The cluster made no progress for a minute, or the move can't finish. In the second case, the slots have been moved back as far as
+    /// possible, and <see cref="RedisAdministrationException.IsPermanent"/> is <see langword="true"/>.
+    /// </exception>
     Task ReshardAsync(
         int masters, IReadOnlyCollection<RedisEndpoint> leaving, IProgress<ReshardProgress>? progress, CancellationToken cancellationToken);
 
-    /// <summary>Checks that the data would fit below <c>maxmemory</c> after <see cref="ReshardAsync"/>. Nothing is changed.</summary>
+    /// <summary>Checks the memory, commands, and function libraries that <see cref="ReshardAsync"/> needs. Nothing is changed.</summary>
     /// <param name="masters">The number of shards.</param>
     /// <param name="leaving">The data nodes that must end up without slots.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    /// <exception cref="RedisException">Too few nodes would remain, or a master would have to evict or reject keys.</exception>
+    /// <exception cref="RedisException">Too few nodes would remain, or the move couldn't finish.</exception>
     Task ValidateReshardAsync(int masters, IReadOnlyCollection<RedisEndpoint> leaving, CancellationToken cancellationToken);
 }
 
@@ -34,4 +38,11 @@ public interface IClusterAdministrator : IResizableAdministrator
 /// <param name="Step">A description of the current step, or the reason for a wait.</param>
 /// <param name="MovedSlots">The number of slots that have moved so far.</param>
 /// <param name="TotalSlots">The number of slots to move, or 0 if it isn't known yet.</param>
-public sealed record ReshardProgress(string Step, int MovedSlots, int TotalSlots);
+public sealed record ReshardProgress(string Step, int MovedSlots, int TotalSlots)
+{
+    /// <summary>
+    /// Gets the unplanned failovers and the evictions so far, and any settings that couldn't be restored. The last report has all of them,
+    /// even if resharding fails or is canceled.
+    /// </summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}

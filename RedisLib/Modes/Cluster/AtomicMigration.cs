@@ -6,7 +6,7 @@ namespace RedisLib.Modes.Cluster;
 /// <summary>
 /// Moves slots with the server's atomic slot migration, which copies the slots in the background and then switches their owner at once.
 /// </summary>
-internal abstract class AtomicMigration(MoveConnections connections, SlotMove move)
+internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move)
 {
     /// <summary>The interval at which the state of a migration is polled. A small migration takes a few tens of milliseconds.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
@@ -17,7 +17,7 @@ internal abstract class AtomicMigration(MoveConnections connections, SlotMove mo
     private static readonly RedisCommand[] CancelCommands =
         [RedisCommand.Create("CLUSTER", "MIGRATION", "CANCEL", "ALL"), RedisCommand.Create("CLUSTER", "CANCELSLOTMIGRATIONS")];
 
-    protected MoveConnections Connections => connections;
+    protected IReshardNodes Connections => connections;
 
     protected SlotMove Move => move;
 
@@ -25,20 +25,20 @@ internal abstract class AtomicMigration(MoveConnections connections, SlotMove mo
         SlotRange.FromSlots(move.Slots).SelectMany(range => new RedisArgument[] { range.First, range.Last });
 
     /// <summary>Returns a migration that both nodes support, or null if there is none.</summary>
-    public static async Task<AtomicMigration?> TryCreateAsync(MoveConnections connections, SlotMove move)
+    public static async Task<AtomicMigration?> TryCreateAsync(IReshardNodes connections, SlotMove move)
     {
-        var replies = await Task.WhenAll(new[] { move.Source, move.Target }.Select(node => connections.SendAsync(node, [SupportQuery])))
-            .ConfigureAwait(false);
+        var replies = await Task.WhenAll(
+            new[] { move.Source, move.Target }.Select(node => connections.SendAsync(node.Endpoint, [SupportQuery]))).ConfigureAwait(false);
         bool IsSupported(int command) => Array.TrueForAll(replies, reply => !reply[0].IsError && !reply[0].AsArray()[command].IsNull);
         return IsSupported(0) ? new RedisImport(connections, move) : IsSupported(1) ? new ValkeyExport(connections, move) : null;
     }
 
     /// <summary>Cancels the migrations of a node, unless it's unreachable. Their slots stay with the source.</summary>
-    public static async Task CancelAllAsync(MoveConnections connections, ClusterNodeReport node)
+    public static async Task CancelAllAsync(IReshardNodes connections, ClusterNodeReport node)
     {
         try
         {
-            _ = await connections.SendAsync(node, CancelCommands).ConfigureAwait(false);
+            _ = await connections.SendAsync(node.Endpoint, CancelCommands).ConfigureAwait(false);
         }
         catch (RedisConnectionException)
         {
@@ -47,15 +47,18 @@ internal abstract class AtomicMigration(MoveConnections connections, SlotMove mo
     }
 
     /// <summary>Runs the migration. If it fails or is canceled, it isn't left running on the servers.</summary>
+    /// <param name="check">Runs while the migration is in progress, and throws to cancel it.</param>
+    /// <param name="cancellationToken">A token to cancel the migration.</param>
     /// <exception cref="RedisException">The migration failed.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(Func<Task> check, CancellationToken cancellationToken)
     {
         try
         {
             await StartAsync().ConfigureAwait(false);
             while (!await IsCompleteAsync().ConfigureAwait(false))
             {
-                await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
+                await check().ConfigureAwait(false);
+                await connections.DelayAsync(PollInterval, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
@@ -75,7 +78,7 @@ internal abstract class AtomicMigration(MoveConnections connections, SlotMove mo
         new($"Moving slots from {move.Source.Endpoint} to {move.Target.Endpoint} failed: {reason}");
 
     /// <summary>Uses <c>CLUSTER MIGRATION</c> (Redis 8.4 or later), which is sent to the target.</summary>
-    private sealed class RedisImport(MoveConnections connections, SlotMove move) : AtomicMigration(connections, move)
+    private sealed class RedisImport(IReshardNodes connections, SlotMove move) : AtomicMigration(connections, move)
     {
         private string _id = string.Empty;
 
@@ -93,7 +96,7 @@ internal abstract class AtomicMigration(MoveConnections connections, SlotMove mo
     }
 
     /// <summary>Uses <c>CLUSTER MIGRATESLOTS</c> (Valkey 9 or later), which is sent to the source.</summary>
-    private sealed class ValkeyExport(MoveConnections connections, SlotMove move) : AtomicMigration(connections, move)
+    private sealed class ValkeyExport(IReshardNodes connections, SlotMove move) : AtomicMigration(connections, move)
     {
         private static readonly RedisCommand ListJobs = RedisCommand.Create("CLUSTER", "GETSLOTMIGRATIONS");
 

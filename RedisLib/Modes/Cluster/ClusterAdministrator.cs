@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using RedisLib.Administration;
 using RedisLib.Connections;
@@ -16,6 +17,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     /// </remarks>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5.5);
 
+    private readonly ConcurrentDictionary<(RedisEndpoint Node, string Name), string> _originalSettings = new();
     private readonly int _initialMasters = initial.Masters;
     private volatile TopologySpecification _specification = initial;
 
@@ -98,26 +100,15 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     public async Task ReshardAsync(
         int masters, IReadOnlyCollection<RedisEndpoint> leaving, IProgress<ReshardProgress>? progress, CancellationToken cancellationToken)
     {
-        var resharding = new Resharding(this, nodes, _specification with { Masters = masters }, leaving) { Progress = progress };
-        await using (resharding.ConfigureAwait(false))
-        {
-            await resharding.RunAsync(cancellationToken).ConfigureAwait(false);
-        }
-
+        await ReshardAsync(masters, leaving, progress, resharding => resharding.RunAsync(cancellationToken)).ConfigureAwait(false);
         if ((await DescribeAsync(cancellationToken).ConfigureAwait(false)).Masters is [var master, ..])
         {
             await FailoverAnnouncement.PublishAsync(nodes, master, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    public async Task ValidateReshardAsync(int masters, IReadOnlyCollection<RedisEndpoint> leaving, CancellationToken cancellationToken)
-    {
-        var resharding = new Resharding(this, nodes, _specification with { Masters = masters }, leaving);
-        await using (resharding.ConfigureAwait(false))
-        {
-            await resharding.ValidateAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task ValidateReshardAsync(int masters, IReadOnlyCollection<RedisEndpoint> leaving, CancellationToken cancellationToken) =>
+        ReshardAsync(masters, leaving, progress: null, resharding => resharding.ValidateAsync(cancellationToken));
 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
@@ -132,6 +123,23 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             token => ReadAsync(specification, token),
             reports => reports.Where(report => report.Error is not null).Select(report => report.Endpoint),
             cancellationToken);
+
+    private async Task ReshardAsync(
+        int masters, IReadOnlyCollection<RedisEndpoint> leaving, IProgress<ReshardProgress>? progress, Func<Resharding, Task> run)
+    {
+        var specification = _specification with { Masters = masters };
+        foreach (var removed in _originalSettings.Keys.Where(setting => !nodes.DataNodes.Contains(setting.Node)))
+        {
+            _originalSettings.TryRemove(removed, out _);
+        }
+
+        var connections = new MoveConnections(this, nodes, specification);
+        await using (connections.ConfigureAwait(false))
+        {
+            await run(new(connections, new(connections, _originalSettings), specification, leaving) { Progress = progress })
+                .ConfigureAwait(false);
+        }
+    }
 
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) => ReadAsync(_specification, cancellationToken);
 

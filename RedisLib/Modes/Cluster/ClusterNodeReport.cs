@@ -26,6 +26,9 @@ internal sealed record ClusterNodeReport(
     /// <summary>Gets the node's own entry in CLUSTER NODES, or null if the query failed.</summary>
     public ClusterNode? Myself => Nodes.FirstOrDefault(node => node.Flags.Contains("myself"));
 
+    /// <summary>Gets the slots that the node claims.</summary>
+    public IEnumerable<int> Slots => Myself?.Slots.SelectMany(range => Enumerable.Range(range.First, range.Count)) ?? [];
+
     /// <summary>Gets the number of slots that the node claims.</summary>
     public int SlotCount => Myself?.Slots.Sum(range => range.Count) ?? 0;
 

@@ -51,8 +51,13 @@ internal sealed class ReshardPlan
     /// <summary>Returns the next step, or null if resharding is complete.</summary>
     /// <exception cref="RedisAdministrationException">A new node belongs to another cluster.</exception>
     public ReshardStep? Next() =>
-        Join() ?? BumpEpoch() ?? WaitForEpochs() ?? CloseSlots() ?? WaitForSlotMaps() ?? CreateShard() ?? AttachReplicas()
-        ?? MoveSlots() ?? ReplaceMaster() ?? WaitForReplicas(Masters);
+        Settle() ?? CreateShard() ?? AttachReplicas() ?? MoveSlots() ?? ReplaceMaster() ?? WaitForReplicas(Masters);
+
+    /// <summary>Returns the next step of a rollback that consists of the specified moves, or null if it's complete.</summary>
+    public ReshardStep? NextBack(IReadOnlyList<SlotMove> moves) => Settle() ?? (moves.Count == 0 ? null : new ReshardStep.MoveBack(moves));
+
+    /// <summary>Returns the next step toward a state in which slots can move safely.</summary>
+    private ReshardStep? Settle() => Join() ?? BumpEpoch() ?? WaitForEpochs() ?? CloseSlots() ?? (ReshardStep?)WaitForSlotMaps();
 
     private bool Stays(ClusterNodeReport node) => !_leaving.Contains(node.Endpoint);
 

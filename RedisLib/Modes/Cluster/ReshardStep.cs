@@ -17,5 +17,10 @@ internal abstract record ReshardStep(string Description)
 
     public sealed record Move(IReadOnlyList<SlotMove> Moves) : ReshardStep("moving slots");
 
+    public sealed record MoveBack(IReadOnlyList<SlotMove> Moves) : ReshardStep("moving slots back");
+
+    /// <summary>Checks the memory of the targets again, and gives them the function libraries that they still lack.</summary>
+    public sealed record Verify(IReadOnlyList<ClusterNodeReport> Masters) : ReshardStep("checking the result");
+
     public sealed record FailOver(RedisEndpoint Replica) : ReshardStep($"failing over to {Replica}");
 }

@@ -1,10 +1,9 @@
-using System.Globalization;
 using RedisLib.Administration;
 
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>Carries out slot moves with the best method that the servers support.</summary>
-internal sealed class SlotMover(MoveConnections connections, string? password)
+internal sealed class SlotMover
 {
     /// <summary>
     /// The number of consecutive failed atomic migrations after which keys are moved with <c>MIGRATE</c> instead. An atomic migration can
@@ -12,51 +11,54 @@ internal sealed class SlotMover(MoveConnections connections, string? password)
     /// </summary>
     private const int MaxAtomicFailures = 3;
 
-    private const double BytesPerMebibyte = 1024 * 1024;
+    /// <summary>The commands that discard the contents of an append-only file, in order of preference.</summary>
+    private static readonly string[] ClearCommands = ["FLUSHALL", "FLUSHDB", "BGREWRITEAOF"];
 
-    private readonly KeyMigration _keys = new(connections, password);
+    private readonly IReshardNodes _nodes;
+    private readonly TemporarySettings _settings;
+    private readonly FunctionLibraries _libraries;
+    private readonly LargeKeys _largeKeys;
+    private readonly KeyMigration _keys;
     private int _atomicFailures;
 
-    /// <summary>Throws if a target would exceed <c>maxmemory</c>, assuming that all slots of a source are equally large.</summary>
-    /// <exception cref="RedisException">The data wouldn't fit, or a node didn't respond.</exception>
-    public async Task ThrowIfOutOfMemoryAsync(IReadOnlyList<SlotMove> moves)
+    public SlotMover(IReshardNodes nodes, TemporarySettings settings, FunctionLibraries libraries, TopologySpecification cluster)
     {
-        foreach (var incoming in moves.GroupBy(move => move.Target.Endpoint))
-        {
-            var target = await ReadMemoryAsync(incoming.First().Target).ConfigureAwait(false);
-            var limit = target.GetNumber("maxmemory");
-            var needed = GetDataBytes(target) + target.GetNumber("used_memory_startup");
-            foreach (var move in limit == 0 ? [] : incoming.AsEnumerable())
-            {
-                needed += GetDataBytes(await ReadMemoryAsync(move.Source).ConfigureAwait(false)) * move.Slots.Count / move.Source.SlotCount;
-            }
-
-            if (limit > 0 && needed > limit)
-            {
-                throw new RedisAdministrationException(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{incoming.Key} would need about {needed / BytesPerMebibyte:0.#} MiB, but its maxmemory is "
-                    + $"{limit / BytesPerMebibyte:0.#} MiB, so it would evict or reject keys. Raise maxmemory, or delete keys first."));
-            }
-        }
+        (_nodes, _settings, _libraries) = (nodes, settings, libraries);
+        _largeKeys = new(nodes, settings, [.. cluster.DataNodes.Select(node => node.Endpoint)]);
+        _keys = new(nodes, settings, _largeKeys, cluster.Password);
     }
+
+    /// <summary>Receives the number of slots each time that some have moved.</summary>
+    public required Action<int> Moved { get; init; }
 
     /// <summary>Runs the moves that can run in parallel and skips the others. The caller must repeat until none remain.</summary>
     /// <param name="moves">The moves.</param>
-    /// <param name="moved">Receives the number of slots each time that some have moved.</param>
+    /// <param name="up">The nodes that are up.</param>
+    /// <param name="percent">The share of each target's memory limit that its data can fill.</param>
     /// <param name="cancellationToken">A token to stop moving slots.</param>
-    public async Task MoveAsync(IReadOnlyList<SlotMove> moves, Action<int> moved, CancellationToken cancellationToken)
+    public async Task MoveAsync(
+        IReadOnlyList<SlotMove> moves, IReadOnlyList<ClusterNodeReport> up, int percent, CancellationToken cancellationToken)
     {
-        foreach (var first in moves.Where(move => move.Target.SlotCount == 0).DistinctBy(move => move.Target.Endpoint))
+        TargetMemory GetMemory(SlotMove move) => new(_nodes, move.Target, up, percent);
+        foreach (var move in moves.DistinctBy(move => move.Target.Endpoint))
         {
-            await ClearLogAsync(first.Target).ConfigureAwait(false);
-            await CopyFunctionsAsync(first).ConfigureAwait(false);
+            await (move.Target.SlotCount == 0 ? ClearLogAsync(move.Target) : Task.CompletedTask).ConfigureAwait(false);
+            await GetMemory(move).PreventEvictionAsync(_settings).ConfigureAwait(false);
         }
 
-        var atomic = await Task.WhenAll(moves.Select(move => AtomicMigration.TryCreateAsync(connections, move))).ConfigureAwait(false);
+        foreach (var move in moves)
+        {
+            await _libraries.CopyAsync(move.Source, move.Target).ConfigureAwait(false);
+        }
+
+        var atomic = await Task.WhenAll(moves.Select(move => AtomicMigration.TryCreateAsync(_nodes, move))).ConfigureAwait(false);
         if (_atomicFailures >= MaxAtomicFailures || Array.Exists(atomic, migration => migration is null))
         {
-            await Task.WhenAll(moves.Select(move => _keys.RunAsync(move, moved, cancellationToken))).ConfigureAwait(false);
+            // A target that is short of memory has one source at a time, so that two batches can't count on the same free memory.
+            await MoveKeysAsync(
+                [.. moves.DistinctBy(move => (move.Target.Endpoint, move.IsTight ? default : move.Source.Endpoint))],
+                GetMemory,
+                cancellationToken).ConfigureAwait(false);
             return;
         }
 
@@ -68,31 +70,108 @@ internal sealed class SlotMover(MoveConnections connections, string? password)
             if (!busy.Contains(move.Source.Endpoint) && busy.Add(move.Target.Endpoint))
             {
                 busy.Add(move.Source.Endpoint);
-                running.Add(RunAsync(migration!, () => moved(move.Slots.Count), cancellationToken));
+                running.Add(RunAsync(migration!, move, GetMemory(move), cancellationToken));
             }
         }
 
         await Task.WhenAll(running).ConfigureAwait(false);
     }
 
-    /// <inheritdoc cref="KeyMigration.ResumeAsync"/>
-    public Task ResumeAsync(SlotMove move) => _keys.ResumeAsync(move);
-
-    /// <summary>Returns the memory that grows with the number of keys, which excludes client and replication buffers.</summary>
-    private static long GetDataBytes(IReadOnlyDictionary<string, string> memory) =>
-        memory.GetNumber("used_memory") - memory.GetNumber("used_memory_startup") - memory.GetNumber("mem_clients_normal")
-        - memory.GetNumber("mem_total_replication_buffers") - memory.GetNumber("mem_aof_buffer");
-
-    private async Task RunAsync(AtomicMigration migration, Action completed, CancellationToken cancellationToken)
+    /// <summary>Closes the slots that an interrupted move left open.</summary>
+    /// <remarks>
+    /// Redis can't reverse an open slot while clients use it. If the target has no room for the rest of a slot, its memory limit is
+    /// therefore lifted, the move is finished, and the slot has to move back before the limit is restored.
+    /// </remarks>
+    /// <param name="move">The open slots.</param>
+    /// <param name="up">The nodes that are up.</param>
+    /// <param name="mustReturn">Receives each slot that has to move back to the source.</param>
+    public async Task CloseAsync(SlotMove move, IReadOnlyList<ClusterNodeReport> up, Action<int> mustReturn)
     {
-        Interlocked.Increment(ref _atomicFailures);
-        await migration.RunAsync(cancellationToken).ConfigureAwait(false);
-        Volatile.Write(ref _atomicFailures, 0);
-        completed();
+        await KeyMigration.ThrowIfUnsupportedAsync(_nodes, move).ConfigureAwait(false);
+        var started = await _keys.CloseUnusedAsync(move).ConfigureAwait(false);
+        if (started.Count == 0)
+        {
+            return;
+        }
+
+        var target = new TargetMemory(_nodes, move.Target, up, NodeUsage.MovingPercent);
+        await target.PreventEvictionAsync(_settings).ConfigureAwait(false);
+        await _libraries.CopyAsync(move.Source, move.Target).ConfigureAwait(false);
+        try
+        {
+            foreach (var slot in started)
+            {
+                await FinishAsync(move with { Slots = [slot] }, target, up, mustReturn).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await _largeKeys.RestoreAsync([move.Source.Endpoint, move.Target.Endpoint]).ConfigureAwait(false);
+        }
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> ReadMemoryAsync(ClusterNodeReport node) =>
-        InfoReply.Parse((await connections.RunAsync(node, RedisCommand.Create("INFO", "memory")).ConfigureAwait(false)).AsString());
+    private async Task FinishAsync(SlotMove move, TargetMemory target, IReadOnlyList<ClusterNodeReport> up, Action<int> mustReturn)
+    {
+        try
+        {
+            // While the limit is lifted for another slot, it's unknown whether this one fits.
+            if (!_settings.GetChanged(TemporarySettings.MaxMemory).Contains(move.Target.Endpoint))
+            {
+                await _keys.MoveAnyAsync(move, target, Moved, CancellationToken.None).ConfigureAwait(false);
+                return;
+            }
+        }
+        catch (RedisAdministrationException failure) when (failure.IsPermanent)
+        {
+            if (!await _settings.CanChangeAsync(move.Target.Endpoint).ConfigureAwait(false))
+            {
+                throw;
+            }
+        }
+
+        var source = new TargetMemory(_nodes, move.Source, up, NodeUsage.RollbackPercent);
+        await source.ThrowIfTooLargeAsync(await SlotContents.ReadAsync(_nodes, move.Target, move.Slots, keptKeys: 0).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        mustReturn(move.Slots[0]);
+        await _settings.SetAsync(move.Source.Endpoint, TemporarySettings.ReplicaMigration, "no").ConfigureAwait(false);
+        await source.LiftLimitAsync(_settings).ConfigureAwait(false);
+        await target.LiftLimitAsync(_settings).ConfigureAwait(false);
+        await _keys.MoveAnyAsync(move, target, Moved, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private async Task MoveKeysAsync(List<SlotMove> moves, Func<SlotMove, TargetMemory> getMemory, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(moves.Select(move => KeyMigration.ThrowIfUnsupportedAsync(_nodes, move))).ConfigureAwait(false);
+        var large = await Task.WhenAll(moves.Select(move => _keys.MoveSmallAsync(move, getMemory(move), Moved, cancellationToken)))
+            .ConfigureAwait(false);
+        foreach (var (move, slots) in moves.Zip(large).Where(pair => pair.Second.Count > 0))
+        {
+            try
+            {
+                await _keys.MoveAnyAsync(move with { Slots = slots }, getMemory(move), Moved, cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                await _largeKeys.RestoreAsync([move.Source.Endpoint, move.Target.Endpoint]).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task RunAsync(AtomicMigration migration, SlotMove move, TargetMemory memory, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await migration.RunAsync(memory.ThrowIfFullAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisException failure) when (failure is not RedisAdministrationException { IsPermanent: true })
+        {
+            Interlocked.Increment(ref _atomicFailures);
+            throw;
+        }
+
+        Volatile.Write(ref _atomicFailures, 0);
+        Moved(move.Slots.Count);
+    }
 
     /// <summary>
     /// Records in the append-only file of a new shard that it's empty. If the node was a replica before, the file still has the keys of its
@@ -100,20 +179,19 @@ internal sealed class SlotMover(MoveConnections connections, string? password)
     /// </summary>
     private async Task ClearLogAsync(ClusterNodeReport target)
     {
-        if ((await connections.RunAsync(target, RedisCommand.Create("DBSIZE")).ConfigureAwait(false)).AsInt64() == 0)
+        foreach (var name in (await NodeUsage.ReadAsync(_nodes, target).ConfigureAwait(false)).Keys == 0 ? ClearCommands : [])
         {
-            await connections.RunAsync(target, RedisCommand.Create("FLUSHALL")).ConfigureAwait(false);
-        }
-    }
+            var command = RedisCommand.Create(name);
+            var reply = (await _nodes.SendAsync(target.Endpoint, [command]).ConfigureAwait(false))[0];
+            if (!reply.IsError)
+            {
+                return;
+            }
 
-    /// <summary>Copies the function libraries to a new shard, because they don't belong to any slot. Redis 6 has no functions.</summary>
-    private async Task CopyFunctionsAsync(SlotMove move)
-    {
-        var dump = (await connections.SendAsync(move.Source, [RedisCommand.Create("FUNCTION", "DUMP")]).ConfigureAwait(false))[0];
-        if (!dump.IsError)
-        {
-            await connections.RunAsync(move.Target, RedisCommand.Create("FUNCTION", "RESTORE", dump.AsBytes(), "REPLACE"))
-                .ConfigureAwait(false);
+            if (!reply.IsUnavailable())
+            {
+                throw ReshardCommands.Reject(target.Endpoint, command, reply);
+            }
         }
     }
 }

@@ -30,7 +30,7 @@ public sealed class ReshardTests
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 0);
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
-        await using var connections = new MoveConnections(nodes);
+        await using var connections = new MoveConnections(new(servers.Specification, nodes), nodes, servers.Specification);
         var node = servers.DataNodes[0].Endpoint;
         await nodes.WaitUntilReadyAsync([node], CancellationToken.None);
 
