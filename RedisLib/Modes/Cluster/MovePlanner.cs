@@ -76,7 +76,9 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
     {
         foreach (var target in moves.Select(move => move.Target).DistinctBy(target => target.Endpoint))
         {
-            var replicas = up.Count(node => node.Myself!.MasterId == target.Myself!.Id);
+            // A replica that was too busy to respond still counts.
+            var replicas = up.Select(node => node.Myself!).Concat(target.Nodes.Where(node => !node.Flags.Contains("fail")))
+                .Where(node => node.MasterId == target.Myself!.Id).DistinctBy(node => node.Id, StringComparer.Ordinal).Count();
             if (await settings.GetAsync(target.Endpoint, "min-replicas-to-write").ConfigureAwait(false) is { } required
                 && int.Parse(required, CultureInfo.InvariantCulture) > replicas)
             {

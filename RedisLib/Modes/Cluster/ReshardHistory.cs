@@ -43,8 +43,11 @@ internal sealed class ReshardHistory
 
     public void AddSlotToReturn(int slot, ClusterNodeReport source)
     {
-        _origins[slot] = source.Myself!.Id;
-        _returning.Add(slot);
+        // A slot that is already returning can be open in the opposite direction, if its move back was interrupted.
+        if (_returning.Add(slot))
+        {
+            _origins[slot] = source.Myself!.Id;
+        }
     }
 
     public void ClearSlotsToReturn() => _returning.Clear();
