@@ -62,7 +62,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override NodeScript GetScript(IRedisNodeResource node) => new("cluster.sh", "cluster-plan.sh", "cluster-layout.sh")
     {
-        ResizeParts = ["cluster-migration.sh", "cluster-resize.sh"],
+        ResizeParts = ["cluster-migration.sh", "cluster-safeguards.sh", "cluster-resize.sh"],
         Shards = masters,
     };
 

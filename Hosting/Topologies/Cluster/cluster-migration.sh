@@ -12,11 +12,9 @@ can_migrate_atomically() {
     query_self command info 'cluster|migration' 'cluster|migrateslots' | grep -q '^cluster|migrat'
 }
 
-# migrate_atomically OPTION...: carries out the plan of 'redis-cli --cluster rebalance' with these options.
+# Carries out $moves, which is the plan of 'redis-cli --cluster rebalance'.
 migrate_atomically() {
-  manage_cluster rebalance --cluster-simulate "$@" || return
-  # A line can start with a color code.
-  sed -n 's/.*Moving \([0-9]*\) slots from \(.*\):[0-9]* to \(.*\):[0-9]*$/\1 \2 \3/p' $cli_log | while read -r slots source recipient; do
+  echo "$moves" | grep . | while read -r slots source recipient; do
     with_timeout $migration_reply_timeout migrate_slots "$slots" "$source" "$recipient" </dev/null || exit
   done
 }

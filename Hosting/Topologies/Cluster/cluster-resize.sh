@@ -16,19 +16,20 @@ cli_log=/tmp/redis-cli.log
 # The number of seconds to wait after an interrupted slot move, which is as long as a graceful failover may take.
 interruption_pause=15
 interruption_file=/tmp/resharding-interrupted
-# The share of a node's memory limit, in percent, that its data may fill after a shard is removed.
-max_memory_percent=90
 
 # The first node repairs the layout as part of resizing. Another coordinator takes its place only for repairs.
 repair_layout() { is_first_node || ! is_coordinator || change_layout "$(wanted_shards)" 0 >/dev/null; }
 
 resize() {
+  restore_setting cluster-node-timeout
+  [ -e $resharding_marker ] || restore_setting maxmemory-policy
   [ "$server_count" -ge $min_shards ] || because "a cluster needs at least $min_shards nodes. Restore the previous size." || return
   [ -n "$(slots_assigned 127.0.0.1)" ] || because "waiting for $node to respond" || return
   has_only_own_nodes || because "the cluster has a node that isn't part of this deployment, or hasn't announced its name yet" || return
   [ ! -e $resharding_marker ] || close_open_slots || return
   change_layout "$(wanted_shards)" 1 || return
-  [ ! -e $resharding_marker ] || rebalance "$(echo "$layout" | awk '$6 > 0 { printf " %s", $1 }')"
+  [ ! -e $resharding_marker ] || rebalance "$(echo "$layout" | awk '$6 > 0 { printf " %s", $1 }')" || return
+  [ ! -s $changed_settings_file ] || because "waiting for $(awk '{ print $1; exit }' $changed_settings_file) to respond"
 }
 
 has_only_own_nodes() {
@@ -41,52 +42,34 @@ promote_step() { echo "promoting $1, because its master is being removed: $(quer
 # CLUSTER RESET deletes a replica's data, and a node that has just become a master rejects it unless it's empty.
 detach_step() { echo "detaching $1 for a new shard: $(with_timeout 60 query "$1" cluster reset soft)"; }
 
-grow_step() {
-  donor=$(echo "$layout" | awk '$6 > 0 { print $2; exit }')
-  for recipient in $(echo "$layout" | awk -v ids=" $* " '$6 == 0 && index(ids, " " $1 " ") { print $2 }'); do
-    copy_functions "$donor" "$recipient" || because "failed to copy the functions from $donor to $recipient" || return
-  done
-  rebalance "$*" --cluster-use-empty-masters && echo "the cluster has $# shards"
-}
-copy_functions() {
-  cli -h "$(host_of "$1")" -p "$port" -D '' function dump >/tmp/functions &&
-    [ "$(query "$2" -X payload function restore payload replace </tmp/functions)" = OK ]
-}
-
-shrink_step() { fits_in_memory $# && rebalance "$*" && echo "the cluster has $# shards"; }
-
-# fits_in_memory SHARDS: checks that the remaining masters won't evict keys or run out of memory.
-fits_in_memory() {
-  container_limit=$(cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null | head -n 1)
-  for owner in $(echo "$layout" | awk '$6 > 0 { print $2 }'); do query "$owner" info memory; done |
-    awk -F : -v shards="$1" -v limit="$container_limit" -v percent=$max_memory_percent '
-      BEGIN { limit += 0 }
-      $1 == "used_memory" { used += $2 }
-      $1 == "maxmemory" && $2 > 0 && (!limit || $2 < limit) { limit = $2 + 0 }
-      END {
-        if (!limit || used / shards <= limit * percent / 100) exit
-        printf "the data does not fit in %d shards with a limit of %d MB each. ", shards, limit / 1048576
-        print "Delete keys, raise the memory limit, or restore the previous size."
-        exit 1
-      }'
-}
+grow_step() { rebalance "$*" --cluster-use-empty-masters && echo "the cluster has $# shards"; }
+shrink_step() { rebalance "$*" && echo "the cluster has $# shards"; }
 
 # rebalance IDS [OPTION]: moves slots until the masters with these IDs have equal shares and the other masters have none.
 rebalance() {
   weights=$(echo "$layout" | awk -v ids=" $1 " '$5 == "-" && $3 != "down" { printf " %s=%d", $1, (index(ids, " " $1 " ") > 0) }')
   [ $(($(date +%s) - $(cat $interruption_file 2>/dev/null || echo 0))) -ge $interruption_pause ] ||
     because 'pausing, because a node interrupted the slot move and may be about to fail over' || return
-  announce_step "distributing the hash slots over $(count "$1") shards"
-  : >$resharding_marker
+  shard_count=$(count "$1")
   # shellcheck disable=SC2086 # Each word is an argument.
   set -- --cluster-weight $weights --cluster-pipeline 100 ${2-}
+  manage_cluster rebalance --cluster-simulate "$@" || return
+  # A line can start with a color code.
+  moves=$(sed -n 's/.*Moving \([0-9]*\) slots from \(.*\):[0-9]* to \(.*\):[0-9]*$/\1 \2 \3/p' $cli_log)
+  check_sizes "$shard_count" && copy_functions || return
+  announce_step "distributing the hash slots over $shard_count shards"
+  : >$resharding_marker
+  prevent_eviction
   if can_migrate_atomically; then
-    migrate_atomically "$@" && rm $resharding_marker
-    return
+    migrate_atomically || return
+  elif ! move_keys rebalance "$@"; then
+    ! grep -q Moving $cli_log || date +%s >$interruption_file
+    return 1
   fi
-  manage_cluster rebalance "$@" && rm -f $resharding_marker $migration_failures_file && return
-  ! grep -q Moving $cli_log || date +%s >$interruption_file
-  return 1
+  rm -f $resharding_marker $migration_failures_file $transfer_timeout_file
+  restore_setting maxmemory-policy
+  # A library may have been loaded while the slots moved.
+  copy_functions
 }
 
 # If both nodes have a key, the copy of the slot's owner is the one that clients use, so it replaces the other one.
@@ -111,7 +94,7 @@ close_open_slots() {
   echo "$open" | awk '{ for (i = 9; i <= NF; i++) if ($i ~ /-<-/) print substr($i, 2) + 0, $1 }' | while read -r slot importer; do
     reopen_slot "$slot" "$importer" </dev/null
   done
-  manage_cluster fix && because 'finished an interrupted slot move'
+  move_keys fix && because 'finished an interrupted slot move'
 }
 
 # reopen_slot SLOT IMPORTER_ID: only the slot's owner accepts MIGRATING. The importer ignores gossip about the slot, so it has to be told

@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: fb504289
+      redis-topologies.script: "37db1b9b"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
