@@ -86,6 +86,13 @@ public sealed class ResizeRunTests : IDisposable
         await AssertRejectedAsync(application, ResizeCommands.RemoveShard, node: null, "must keep 3 shards");
         await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, node: null, "no replica would be left");
 
+        // A resize that can't finish isn't retried, and its new nodes become spares again.
+        await LoadLibraryAsync("cache-1", version: 1);
+        await LoadLibraryAsync("cache-2", version: 2);
+        await AssertRejectedAsync(application, ResizeCommands.AddShard, node: null, "'mine' has different code");
+        await AssertSizeAsync(application, masters: 3, nodes: 6);
+        await LoadLibraryAsync("cache-2", version: 1);
+
         await application.ExecuteAsync("cache", ResizeCommands.AddShard);
         await AssertSizeAsync(application, masters: 4, nodes: 8);
         await AssertSucceedsAsync(application, ResizeCommands.RemoveShard, "cache-1");
@@ -97,6 +104,9 @@ public sealed class ResizeRunTests : IDisposable
         await AssertSizeAsync(application, masters: 3, nodes: 7);
         await application.ExecuteAsync("cache", ResizeCommands.RemoveReplica);
         await AssertSizeAsync(application, masters: 3, nodes: 6);
+
+        Task LoadLibraryAsync(string node, int version) => application.RunAsync(
+            node, "FUNCTION", "LOAD", "REPLACE", $"#!lua name=mine\nredis.register_function('get', function() return {version} end)");
     }
 
     [Fact]
