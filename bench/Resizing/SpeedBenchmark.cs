@@ -45,7 +45,7 @@ internal static class SpeedBenchmark
         administrator.SetDataNodes(nodes);
         await ShrinkAsync();
 
-        var cli = server.Replace("-server", "-cli", StringComparison.Ordinal);
+        var cli = Path.Join(Path.GetDirectoryName(server), Path.GetFileName(server).Replace("-server", "-cli", StringComparison.Ordinal));
         List<double> ours = [], theirs = [];
         for (var round = 0; round < Rounds; round++)
         {
