@@ -99,11 +99,16 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
 
     private async Task ServeAsync(RelayConnection client, CancellationToken cancellationToken)
     {
-        var expected = _route.Target ?? locator.LastObserved;
+        var expected = _route switch
+        {
+            { Target: null } => locator.LastObserved,
+            { AcceptsClients: true, Target: var target } => target,
+            _ => null,
+        };
         await CheckAsync(cancellationToken).ConfigureAwait(false);
 
-        // A client that has given up looks the same as one that has only finished sending. While the expected primary is available, both
-        // reach it, as they would over a direct connection. Otherwise, neither does.
+        // A client that has given up looks the same as one that has only finished sending. If the same primary was available before and
+        // after the check, both reach it, as they would over a direct connection. Otherwise, neither does.
         if (_route is not { AcceptsClients: true } route || route.Target != expected)
         {
             client.Requests.Rule = Waiting;
