@@ -47,11 +47,13 @@ internal static class FailoverAnnouncement
         {
             try
             {
+                var connection = pool.Get(primary);
+                await connection.WaitUntilConnectedAsync(CancellationToken.None).ConfigureAwait(false);
                 var (elapsed, interval) = (TimeSpan.Zero, FirstInterval);
                 while (elapsed < (nodes.DataConnections.All(node => node.IsConnected) ? RepeatDuration : RepeatDurationWithNodeDown))
                 {
                     await Task.Delay(interval, CancellationToken.None).ConfigureAwait(false);
-                    await pool.Get(primary).ExecuteAsync(Publish, CancellationToken.None).ConfigureAwait(false);
+                    await connection.ExecuteAsync(Publish, CancellationToken.None).ConfigureAwait(false);
                     elapsed += interval;
                     interval = interval * 2 < MaxInterval ? interval * 2 : MaxInterval;
                 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
 using StackExchange.Redis;
 using TestServers;
@@ -27,5 +28,20 @@ public sealed class FailoverAnnouncementTests
         await refresh;
 
         await Eventually.Is(() => !target.IsReplica);
+    }
+
+    [Fact]
+    public async Task The_notification_is_repeated_even_if_the_new_master_is_slow_to_accept_a_connection()
+    {
+        await using var servers = await ClusterServers.StartAsync(masters: 1, replicasPerMaster: 0);
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        var master = servers.DataNodes[0].Endpoint;
+        await nodes[master].WaitUntilConnectedAsync();
+
+        await FailoverAnnouncement.PublishAsync(nodes, master, CancellationToken.None);
+        await nodes[master].ExecuteAsync(RedisCommand.Create("CLIENT", "PAUSE", 400, "ALL"));
+
+        await Eventually.Is(async () => !(await nodes[master].ExecuteAsync(RedisCommand.Create("INFO", "commandstats"))).AsString()
+            .Contains("cmdstat_publish:calls=1,", StringComparison.Ordinal));
     }
 }
