@@ -58,7 +58,7 @@ internal sealed class PrimaryHealthCheck(Func<IConnectionMultiplexer> connect) :
     /// <summary>Returns the client's latest copy of the cluster layout, or null if the servers aren't a cluster.</summary>
     /// <remarks>
     /// Reading the layout from a node would require allowAdmin. The client refreshes the copy of its first connected endpoint whenever a
-    /// connection is lost or restored.
+    /// connection is lost or restored. A node that hasn't joined the cluster knows of no slots, so the first copy with slots is preferred.
     /// </remarks>
     private static ClusterConfiguration? GetClusterLayout(IConnectionMultiplexer connection)
     {
@@ -67,7 +67,8 @@ internal sealed class PrimaryHealthCheck(Func<IConnectionMultiplexer> connect) :
             .Where(server => server is { IsConnected: true, ServerType: ServerType.Cluster })
             .OrderBy(server => Array.IndexOf(configured, server.EndPoint) is >= 0 and var index ? index : int.MaxValue)
             .Select(server => server.ClusterConfiguration)
-            .FirstOrDefault(layout => layout is not null);
+            .OfType<ClusterConfiguration>()
+            .MaxBy(layout => layout.Nodes.Any(node => node.Slots.Count > 0));
     }
 
     private static async Task<string?> FindClusterErrorAsync(ClusterConfiguration layout, IServer[] primaries)

@@ -38,4 +38,17 @@ public sealed class ClusterTests
 
         RedisProcess Find(System.Net.EndPoint? address) => servers.DataNodes.Single(node => $"{node.Endpoint}" == $"{address}");
     }
+
+    [Fact]
+    public async Task A_first_endpoint_that_has_not_joined_the_cluster_is_ignored()
+    {
+        await using var outsider = await ClusterServers.StartAsync(masters: 1, replicasPerMaster: 0);
+        await using var servers = await ClusterServers.StartAsync(replicasPerMaster: 0);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        using var app = ClientApp.Create(outsider.DataNodes.Concat(servers.DataNodes).Select(node => node.Endpoint));
+
+        await Eventually.Is(() => app.Client.GetDatabase().StringSetAsync("key", "value"));
+        await Eventually.Is(async () => (await app.CheckAsync()).Status == HealthStatus.Healthy);
+    }
 }
