@@ -44,7 +44,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_check_ends_when_a_service_crashes_but_not_when_the_test_stops_one()
+    public async Task A_check_ends_when_a_service_crashes_but_not_when_the_test_stops_or_restarts_one()
     {
         var directory = Directory.CreateTempSubdirectory("crash");
         var trigger = Path.Combine(directory.FullName, "crash");
@@ -61,6 +61,7 @@ public sealed class StartTests
 
         var check = cache.CheckWritesAsync(Fault.KillPrimary(TimeSpan.FromMinutes(5)), list.AddAsync, list.ReadAsync);
         await cache.WaitUntilAsync(topology => topology.Masters.Count == 0 || check.IsCompleted);
+        Assert.True((await commands.ExecuteCommandAsync("api", KnownResourceCommands.RestartCommand)).Success);
         await File.WriteAllTextAsync(trigger, string.Empty);
 
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => check);
