@@ -14,7 +14,7 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
 
     private static readonly RedisCommand ActivityCommand = RedisCommand.Create("INFO", "persistence", "stats", "commandstats");
 
-    private readonly ConcurrentDictionary<string, CommandAccess> _access = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CommandShape> _shapes = new(StringComparer.Ordinal);
 
     private string[] DataNodes => [.. resource.Members.Where(node => !node.IsSentinel).Select(node => node.Name)];
 
@@ -28,7 +28,7 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
         {
             var info = ReplyFields.ParseInfo(reply.Reply!.Value);
             await ClassifyAsync(reply.Node, NodeActivity.GetCommands(info), cancellationToken).ConfigureAwait(false);
-            sample[reply.Node] = NodeActivity.Parse(info, _access);
+            sample[reply.Node] = NodeActivity.Parse(info, _shapes);
         }
 
         return sample;
@@ -51,10 +51,48 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
     }
 
     /// <summary>
-    /// Closes the connections that receive the invalidations of <c>CLIENT TRACKING</c>, which makes their clients discard what they have
-    /// cached. Returns whether there were any.
+    /// Returns the commands that all primaries and replicas ran during an operation, or null if a node is down, is too busy, or doesn't
+    /// allow <c>MONITOR</c> or <c>COMMAND</c>.
     /// </summary>
-    public async Task<bool> ResetNearCachesAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ObservedCommand>?> ObserveAsync(Func<Task> during, CancellationToken cancellationToken)
+    {
+        var monitors = DataNodes.ToDictionary(node => node, _ => new NodeMonitor());
+        try
+        {
+            await Task.WhenAll(monitors.Select(node => StartAsync(node.Key, node.Value))).ConfigureAwait(false);
+            await during().ConfigureAwait(false);
+            var recordings = await Task.WhenAll(monitors.Values.Select(monitor => monitor.StopAsync(QueryTimeout, cancellationToken)))
+                .ConfigureAwait(false);
+            if (recordings.Any(lines => lines is null))
+            {
+                return null;
+            }
+
+            string[] all = [.. recordings.SelectMany(lines => lines!)];
+            string[] names = [.. all.Select(ObservedCommand.GetName).Distinct()];
+            await ClassifyAsync(monitors.Keys.First(), names, cancellationToken).ConfigureAwait(false);
+            return names.All(_shapes.ContainsKey) ? [.. all.Select(line => ObservedCommand.Parse(line, _shapes))] : null;
+        }
+        finally
+        {
+            foreach (var monitor in monitors.Values)
+            {
+                monitor.Dispose();
+            }
+        }
+
+        async Task StartAsync(string node, NodeMonitor monitor)
+        {
+            var options = await controller.GetConnectionOptionsAsync(node, QueryTimeout, cancellationToken).ConfigureAwait(false);
+            await monitor.StartAsync(options, resource.Plan?.Tls?.Server, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Closes the connections that receive the invalidations of <c>CLIENT TRACKING</c>, which makes their clients discard what they have
+    /// cached. Returns whether there were any, or null if a node refused to close one.
+    /// </summary>
+    public async Task<bool?> ResetNearCachesAsync(CancellationToken cancellationToken)
     {
         var found = false;
         foreach (var node in DataNodes)
@@ -63,7 +101,11 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
             foreach (var id in (clients?.AsString() ?? string.Empty).Split('\n').Select(GetInvalidationTarget).OfType<string>().Distinct())
             {
                 found = true;
-                await QueryAsync(node, RedisCommand.Create("CLIENT", "KILL", "ID", id), cancellationToken).ConfigureAwait(false);
+                var kill = RedisCommand.Create("CLIENT", "KILL", "ID", id);
+                if (await QueryAsync(node, kill, cancellationToken).ConfigureAwait(false) is null)
+                {
+                    return null;
+                }
             }
         }
 
@@ -83,10 +125,21 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
         };
     }
 
-    /// <summary>Asks a node for the flags of the commands that haven't been classified yet.</summary>
+    /// <summary>Parses an entry of a <c>COMMAND INFO</c> reply. If the key positions vary, every argument counts as a key.</summary>
+    private static CommandShape GetShape(RespValue command)
+    {
+        var fields = command.AsArray();
+        string[] flags = [.. fields[2].AsArray().Select(flag => flag.AsString())];
+        var access = flags.Contains("write") ? CommandAccess.Write : flags.Contains("readonly") ? CommandAccess.Read : CommandAccess.None;
+        return flags.Contains("movablekeys")
+            ? new(access, FirstKey: 1, LastKey: -1, KeyStep: 1)
+            : new(access, (int)fields[3].AsInt64(), (int)fields[4].AsInt64(), (int)fields[5].AsInt64());
+    }
+
+    /// <summary>Asks a node for the flags and key positions of the commands that haven't been classified yet.</summary>
     private async Task ClassifyAsync(string node, IEnumerable<string> commands, CancellationToken cancellationToken)
     {
-        string[] names = [.. commands.Where(name => !_access.ContainsKey(name))];
+        string[] names = [.. commands.Where(name => !_shapes.ContainsKey(name))];
         var query = RedisCommand.Create("COMMAND", [(RedisArgument)"INFO", .. names.Select(name => (RedisArgument)name)]);
         if (names.Length == 0 || await QueryAsync(node, query, cancellationToken).ConfigureAwait(false) is not { } reply)
         {
@@ -95,10 +148,7 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
 
         foreach (var (name, command) in names.Zip(reply.AsArray()))
         {
-            string[] flags = command.IsNull ? [] : [.. command.AsArray()[2].AsArray().Select(flag => flag.AsString())];
-            _access[name] = flags.Contains("write") ? CommandAccess.Write
-                : flags.Contains("readonly") ? CommandAccess.Read
-                : CommandAccess.None;
+            _shapes[name] = command.IsNull ? default : GetShape(command);
         }
     }
 

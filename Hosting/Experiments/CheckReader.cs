@@ -11,7 +11,7 @@ internal enum ReadSource
     /// <summary>The nodes served fewer reads than the app answered.</summary>
     Elsewhere,
 
-    /// <summary>The source can't be determined, because other clients were reading or a node didn't reply.</summary>
+    /// <summary>The source can't be determined, for example because other clients were reading the same data.</summary>
     Unknown,
 }
 
@@ -25,6 +25,9 @@ internal sealed class CheckReader<T>(ExperimentTopology topology, CheckedData<T>
     private const int ReadsPerBurst = 8;
 
     private readonly TimeProvider _time = topology.Time;
+
+    /// <summary>The keys that can hold the data, or null if they are unknown, in which case every read counts.</summary>
+    private HashSet<string>? _keys;
 
     /// <summary>Gets a value indicating whether missing writes have appeared while the reader waited for them.</summary>
     public bool HasSeenLateWrites { get; private set; }
@@ -66,6 +69,27 @@ internal sealed class CheckReader<T>(ExperimentTopology topology, CheckedData<T>
         }
     }
 
+    /// <summary>
+    /// Identifies the keys that can hold the data, so that reads of other keys no longer count. Returns false if they can't be told apart
+    /// from the keys that the app uses for every request.
+    /// </summary>
+    /// <param name="writes">The commands that stored the data, or null if they couldn't be observed.</param>
+    /// <param name="when">The phase of the check, for error messages.</param>
+    /// <param name="cancellationToken">A token to cancel the reads.</param>
+    public async Task<bool> IdentifyKeysAsync(IReadOnlyList<ObservedCommand>? writes, string when, CancellationToken cancellationToken)
+    {
+        var reads = new List<IReadOnlyList<ObservedCommand>>();
+        while (writes is not null && reads.Count < Bursts
+            && await topology.Activity.ObserveAsync(() => ReadAsync(when, cancellationToken), cancellationToken).ConfigureAwait(false)
+                is { } commands)
+        {
+            reads.Add(commands);
+        }
+
+        (_keys, var isCertain) = reads.Count == Bursts ? DataKeys.Identify(writes!, reads) : (null, false);
+        return isCertain;
+    }
+
     /// <summary>Sends bursts of reads through the app, and compares their number with the reads that the nodes served meanwhile.</summary>
     /// <inheritdoc cref="ReadSettledAsync" path="/param"/>
     public async Task<ReadSource> FindSourceAsync(string when, CancellationToken cancellationToken)
@@ -74,17 +98,17 @@ internal sealed class CheckReader<T>(ExperimentTopology topology, CheckedData<T>
         var sent = 0;
         for (var burst = 0; burst < Bursts; burst++)
         {
-            var served = await topology.Activity.CountReadsAsync(SendBurstAsync, cancellationToken).ConfigureAwait(false);
+            var served = await CountReadsAsync(SendBurstAsync, cancellationToken).ConfigureAwait(false);
             if (served < sent)
             {
-                return await IsNearCacheAsync(when, cancellationToken).ConfigureAwait(false) ? ReadSource.Redis : ReadSource.Elsewhere;
+                return await FindCacheSourceAsync(when, cancellationToken).ConfigureAwait(false);
             }
 
             isMeasured |= served is not null;
         }
 
         // The bursts prove nothing if the nodes serve about as many reads without them.
-        var background = await topology.Activity.CountReadsAsync(() => Task.Delay(shortest, _time, cancellationToken), cancellationToken)
+        var background = await CountReadsAsync(() => Task.Delay(shortest, _time, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         return isMeasured && background * 2 < sent ? ReadSource.Redis : ReadSource.Unknown;
 
@@ -105,24 +129,34 @@ internal sealed class CheckReader<T>(ExperimentTopology topology, CheckedData<T>
     /// Determines whether the reads come from a cache that the nodes keep up to date. Unlike any other cache, it is emptied when its
     /// connection closes, so the next read reaches a node.
     /// </summary>
-    private async Task<bool> IsNearCacheAsync(string when, CancellationToken cancellationToken)
+    private async Task<ReadSource> FindCacheSourceAsync(string when, CancellationToken cancellationToken)
     {
-        var hasNearCache = false;
-        var served = await topology.Activity.CountReadsAsync(
+        bool? hasNearCache = false;
+        var served = await CountReadsAsync(
             async () =>
             {
                 hasNearCache = await topology.Activity.ResetNearCachesAsync(cancellationToken).ConfigureAwait(false);
 
                 // Give the client time to notice that its connection has closed.
-                for (var burst = 0; hasNearCache && burst < Bursts; burst++)
+                for (var burst = 0; hasNearCache == true && burst < Bursts; burst++)
                 {
                     await Task.Delay(ExperimentTopology.PollInterval, _time, cancellationToken).ConfigureAwait(false);
                     await ReadAsync(when, cancellationToken).ConfigureAwait(false);
                 }
             },
             cancellationToken).ConfigureAwait(false);
-        return hasNearCache && served != 0;
+        return (hasNearCache, served) switch
+        {
+            (false, _) or (true, 0) => ReadSource.Elsewhere,
+            (true, > 0) => ReadSource.Redis,
+            _ => ReadSource.Unknown,
+        };
     }
+
+    /// <summary>Returns the number of reads of the data that the nodes served during an operation, or null if it is unknown.</summary>
+    private async Task<long?> CountReadsAsync(Func<Task> during, CancellationToken cancellationToken) => _keys is { } keys
+        ? (await topology.Activity.ObserveAsync(during, cancellationToken).ConfigureAwait(false))?.Count(command => command.MayRead(keys))
+        : await topology.Activity.CountReadsAsync(during, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Reads the data once. Failed reads are retried, because the client may still be reconnecting.</summary>
     private async Task<T> ReadAsync(string when, CancellationToken cancellationToken)

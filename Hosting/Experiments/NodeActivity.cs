@@ -21,22 +21,22 @@ internal readonly record struct NodeActivity(long WriteCalls, long UnsavedChange
 {
     private const string CommandPrefix = "cmdstat_";
 
-    /// <summary>The write commands that also serve to read a counter, by adding 0.</summary>
-    private static readonly string[] CounterReads = ["incrby", "hincrby"];
+    /// <summary>The commands that can read without a key lookup. They count even if a node doesn't allow <c>COMMAND</c>.</summary>
+    private static readonly string[] ReadsWithoutLookup = ["incrby", "hincrby", "scan", "keys", "dbsize"];
 
     /// <summary>Returns the names of the commands in the <c>commandstats</c> section of an <c>INFO</c> reply.</summary>
     public static IEnumerable<string> GetCommands(IReadOnlyDictionary<string, string> info) =>
         info.Keys.Where(field => field.StartsWith(CommandPrefix, StringComparison.Ordinal)).Select(field => field[CommandPrefix.Length..]);
 
     /// <summary>Parses the <c>persistence</c>, <c>stats</c> and <c>commandstats</c> sections of an <c>INFO</c> reply.</summary>
-    public static NodeActivity Parse(IReadOnlyDictionary<string, string> info, IReadOnlyDictionary<string, CommandAccess> access)
+    public static NodeActivity Parse(IReadOnlyDictionary<string, string> info, IReadOnlyDictionary<string, CommandShape> shapes)
     {
         long Get(string field) => ParseNumber(info.GetValueOrDefault(field));
         long CountCalls(Func<string, bool> include) => GetCommands(info).Where(include).Sum(name => ParseCalls(info[CommandPrefix + name]));
         return new(
-            CountCalls(name => access.GetValueOrDefault(name) == CommandAccess.Write),
+            CountCalls(name => shapes.GetValueOrDefault(name).Access == CommandAccess.Write),
             Get("rdb_changes_since_last_save"),
-            CountCalls(name => access.GetValueOrDefault(name) == CommandAccess.Read || CounterReads.Contains(name)),
+            CountCalls(name => shapes.GetValueOrDefault(name).Access == CommandAccess.Read || ReadsWithoutLookup.Contains(name)),
             Get("keyspace_hits") + Get("keyspace_misses"),
             Get("total_error_replies"));
     }

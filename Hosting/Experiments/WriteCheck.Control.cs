@@ -25,21 +25,27 @@ internal sealed partial class WriteCheck<T>
     private async Task<FaultTarget> RunControlAsync(CheckWriter writer, T before, CancellationToken cancellationToken)
     {
         var hadOtherFault = HasOtherFault;
-        WarmUp? warmUp = null;
-        await WriteWhileAsync(writer, async token => warmUp = await WarmUpAsync(token).ConfigureAwait(false), cancellationToken)
-            .ConfigureAwait(false);
-        await writer.DrainAsync(cancellationToken).ConfigureAwait(false);
-        var report = _recorder.GetSnapshot(includeUnfinished: true);
-        if (!await ReadsReachTopologyAsync(WithoutFault, cancellationToken).ConfigureAwait(false))
+        var (warmUp, report, after) = (default(WarmUp)!, default(WriteReport)!, before);
+        if (options.AllowCachedReads)
         {
-            var changes = await topology.Activity.CountWritesAsync(warmUp!.Activity, cancellationToken).ConfigureAwait(false);
-            throw CreateCachedReadsFailure(WithoutFault, hasWrites: changes.Values.Sum() > 0);
+            await WriteAndReadAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            // Observe until the read-back has settled, because the app may store the writes in the background.
+            var commands = await topology.Activity.ObserveAsync(WriteAndReadAsync, cancellationToken).ConfigureAwait(false);
+            if (!await _reader.IdentifyKeysAsync(commands, WithoutFault, cancellationToken).ConfigureAwait(false))
+            {
+                _warnings.Add(
+                    "The check couldn't identify the keys that hold the data, because MONITOR was unavailable or every read also wrote. "
+                    + "If the app reads other keys for every request, such as a session, a cache could hide lost writes.");
+            }
+
+            await VerifyReadsAsync().ConfigureAwait(false);
         }
 
-        var after = await ReadBackAsync(report, before, WithoutFault, cancellationToken).ConfigureAwait(false);
-
         // Data that was read from the topology was also written to it, even if the app combined many writes into one.
-        var target = await SelectTargetAsync(warmUp!, allowsBatches: !options.AllowCachedReads, cancellationToken).ConfigureAwait(false);
+        var target = await SelectTargetAsync(warmUp, allowsBatches: !options.AllowCachedReads, cancellationToken).ConfigureAwait(false);
         if (data.Compare(report, before, after).Violations is not { Count: > 0 } violations)
         {
             _recorder.Add("Control run passed");
@@ -58,6 +64,27 @@ internal sealed partial class WriteCheck<T>
         }
 
         return target;
+
+        async Task WriteAndReadAsync()
+        {
+            await WriteWhileAsync(writer, async token => warmUp = await WarmUpAsync(token).ConfigureAwait(false), cancellationToken)
+                .ConfigureAwait(false);
+            await writer.DrainAsync(cancellationToken).ConfigureAwait(false);
+            report = _recorder.GetSnapshot(includeUnfinished: true);
+
+            // Most caches can be detected without knowing the keys, which avoids waiting for writes that a stale cache hides.
+            await VerifyReadsAsync().ConfigureAwait(false);
+            after = await ReadBackAsync(report, before, WithoutFault, cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task VerifyReadsAsync()
+        {
+            if (!await ReadsReachTopologyAsync(WithoutFault, cancellationToken).ConfigureAwait(false))
+            {
+                var changes = await topology.Activity.CountWritesAsync(warmUp.Activity, cancellationToken).ConfigureAwait(false);
+                throw CreateCachedReadsFailure(WithoutFault, hasWrites: changes.Values.Sum() > 0);
+            }
+        }
     }
 
     /// <summary>
@@ -126,16 +153,16 @@ internal sealed partial class WriteCheck<T>
         if (source == ReadSource.Unknown && _suspension is not null)
         {
             _warnings.Add(
-                $"The check couldn't confirm that the read-back reached {topology.Name}, because other clients were reading or a node "
-                + "didn't reply. A cache in the app could hide lost writes.");
+                $"The check couldn't confirm that the read-back reached {topology.Name}, because other clients were reading, or a node "
+                + "didn't reply or denied CLIENT KILL. A cache in the app could hide lost writes.");
         }
 
         return source != ReadSource.Elsewhere;
     }
 
     private FaultCheckException CreateCachedReadsFailure(string when, bool hasWrites) => new(
-        $"The read-back didn't reach {topology.Name} {when}, so it can't show what Redis has stored. The nodes served fewer reads than "
-        + "the app answered, which indicates an in-process cache or output caching. Bypass the cache, or read from Redis directly. To "
+        $"The read-back didn't reach {topology.Name} {when}, so it can't show what Redis has stored. The app answered without reading "
+        + "the written keys, which indicates an in-process cache or output caching. Bypass the cache, or read from Redis directly. To "
         + $"check the app's own view of the data instead, set {nameof(options.AllowCachedReads)}."
         + (hasWrites ? null : $" The writes also didn't change any data in {topology.Name}. Make sure that the app uses this topology."))
     {

@@ -97,7 +97,7 @@ internal sealed class CheckedApp : IAsyncDisposable
 
     private static long ParseCounter(string value) => value.Length == 0 ? 0 : long.Parse(value, CultureInfo.InvariantCulture);
 
-    private static int[] ParseIds(string value) => [.. value.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
+    public static int[] ParseIds(string value) => [.. value.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
 
     /// <summary>Holds the members that the reports of both checks have.</summary>
     internal sealed record Result(

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using RedisLib;
 using RedisTopologies;
 
 namespace Testing.Tests.Checks;
@@ -26,6 +28,73 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
         app.Read = () => Task.FromResult(memory);
         Assert.Equal(FaultCheckFailure.CachedReads, await app.GetFailureAsync(CheckedApp.HarmlessFault, CheckedApp.Options));
         (await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options with { AllowCachedReads = true })).AssertNoneLostOrDuplicated();
+    }
+
+    [Theory]
+    [InlineData("EXPIRE")]
+    [InlineData("INCRBY")]
+    [InlineData("SET")]
+    public async Task Reading_a_session_or_a_rate_limit_does_not_hide_a_cache(string update)
+    {
+        await using var app = new CheckedApp(shared.Cache, isCounter: false);
+        var (memory, user) = (string.Empty, $"{app.Key}:user");
+        app.Read = async () =>
+        {
+            await app.Client.ExecuteAsync(RedisCommand.Create("GET", user));
+            await app.Client.ExecuteAsync(RedisCommand.Create(update, user, 60));
+            return memory;
+        };
+        app.Write = async id =>
+        {
+            await app.StoreAsync(id);
+            memory = app.Add(await app.Read(), id);
+        };
+
+        if (update == "SET")
+        {
+            // A session that every request overwrites could hold the data.
+            Assert.NotEmpty((await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options)).Warnings);
+        }
+        else
+        {
+            Assert.Equal(FaultCheckFailure.CachedReads, await app.GetFailureAsync(CheckedApp.HarmlessFault, CheckedApp.Options));
+        }
+    }
+
+    [Theory]
+    [InlineData("monitor", false)]
+    [InlineData("command", false)]
+    [InlineData("client|kill", true)]
+    public async Task A_denied_command_causes_a_warning_but_does_not_fail_a_correct_app(string command, bool usesNearCache)
+    {
+        await using var app = new CheckedApp(
+            shared.Cache, isCounter: false, options => options with { NearCache = usesNearCache ? new() : null });
+        if (!usesNearCache)
+        {
+            // KEYS looks up no key, so only its name or its flags identify it as a read.
+            var master = await shared.Cache.MasterAsync();
+            app.Write = id => master.AskAsync("SET", $"{app.Key}:{id}", 1);
+            app.Read = async () => string.Join(
+                ' ', (await master.AskAsync("KEYS", $"{app.Key}:*")).AsArray().Select(key => key.AsString().Split(':')[^1]));
+        }
+
+        Task SetRuleAsync(string rule) => Task.WhenAll(shared.Cache.Nodes.Select(node => node.AskAsync("ACL", "SETUSER", "default", rule)));
+        await SetRuleAsync($"-{command}");
+        try
+        {
+            // A new runner hasn't classified any commands yet.
+            var topology = shared.Application.Application.Services.GetRequiredService<DistributedApplicationModel>()
+                .Resources.OfType<RedisTopologyResource>().Single();
+            var report = await new FaultRunner(shared.Application.Application.Services, topology).CheckWritesAsync(
+                CheckedApp.HarmlessFault, app.Write, async () => CheckedApp.ParseIds(await app.Read()), CheckedApp.Options);
+
+            report.AssertNoneLostOrDuplicated();
+            Assert.NotEmpty(report.Warnings);
+        }
+        finally
+        {
+            await SetRuleAsync("+@all");
+        }
     }
 
     [Fact]

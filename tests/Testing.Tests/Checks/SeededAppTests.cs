@@ -44,6 +44,8 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
                 "EVAL", "redis.call(ARGV[1], KEYS[1], ARGV[2])", 1, app.Key, app.WriteCommand, app.Add(string.Empty, id)));
         }
 
+        AddMiddleware(app, random.Next(3));
+
         var result = await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options);
 
         result.AssertNoneLostOrDuplicated();
@@ -72,9 +74,11 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
             return cached;
         };
 
+        AddMiddleware(app, random.Next(3));
+
         // A health check or a worker uses Redis meanwhile.
         var background = random.Next(2) == 0 ? RedisCommand.Create("PING") : RedisCommand.Create("GET", "jobs");
-        app.Repeat(TimeSpan.FromMilliseconds(random.Next(50, 200)), async () => await app.Client.ExecuteAsync(background));
+        app.Repeat(TimeSpan.FromMilliseconds(random.GetItems([1, 50, 200], 1)[0]), async () => await app.Client.ExecuteAsync(background));
 
         Assert.Equal(FaultCheckFailure.CachedReads, await app.GetFailureAsync(CheckedApp.HarmlessFault, CheckedApp.Options));
     });
@@ -139,6 +143,31 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
         Assert.Equal(FaultCheckFailure.AssertionFailed, Assert.Throws<FaultCheckException>(result.AssertNoFailedWritesApplied).Reason);
     });
 
+    /// <summary>Makes every request load and extend a session (1), or check a rate limit (2).</summary>
+    private static void AddMiddleware(CheckedApp app, int kind)
+    {
+        var (write, read, key) = (app.Write, app.Read, $"{app.Key}:user");
+        async Task RunMiddlewareAsync()
+        {
+            if (kind > 0)
+            {
+                await app.Client.ExecuteAsync(RedisCommand.Create("GET", key));
+                await app.Client.ExecuteAsync(kind == 1 ? RedisCommand.Create("EXPIRE", key, 60) : RedisCommand.Create("INCR", key));
+            }
+        }
+
+        app.Write = async id =>
+        {
+            await RunMiddlewareAsync();
+            await write(id);
+        };
+        app.Read = async () =>
+        {
+            await RunMiddlewareAsync();
+            return await read();
+        };
+    }
+
     private static HttpRequestException CreateServerError() => new("The request failed.", null, HttpStatusCode.InternalServerError);
 
     /// <summary>Runs a test for each seed. The topologies are used in parallel, each by one run at a time.</summary>
@@ -169,7 +198,7 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
             // The master-replica topology takes a snapshot every second, which resets its count of unsaved changes.
             app.AddRedisReplication("replication").WithRuntime(RedisRuntime.Process).WithFaultInjection()
                 .WithPersistence(TimeSpan.FromSeconds(1));
-            app.AddRedisSentinel("sentinel").WithRuntime(RedisRuntime.Process).WithFaultInjection();
+            app.AddRedisSentinel("sentinel").WithRuntime(RedisRuntime.Process).WithFaultInjection().WithTls();
             app.AddRedisCluster("cluster").WithRuntime(RedisRuntime.Process).WithFaultInjection();
             app.AddRedisRaft("raft").WithFaultInjection();
         });
