@@ -108,8 +108,8 @@ internal sealed partial class WriteCheck<T>
             throw CreateControlFailure(
                 "the app loses concurrent writes without any fault.",
                 result.Violations,
-                $"Writes were also lost during the fault '{fault}', which made them overlap. Fix the race in the app, or increase "
-                + $"{nameof(options.WriteTimeout)} so that the check sends one write at a time.");
+                $"Writes were also lost during the fault '{fault}', which made them overlap. Fix the race in the app. If the app never "
+                + $"receives concurrent writes, increase {nameof(options.WriteTimeout)} so that the check sends one at a time.");
         }
     }
 

@@ -29,7 +29,8 @@ internal sealed class PortableProcessLookup(RedisTopologyResource topology, Reso
     internal override async Task<string?> FindOwnerAsync(IReadOnlyCollection<string> candidates, IPEndPoint remote, IPEndPoint local) =>
         candidates.Count == 0
             ? null
-            : (await _connections.GetAsync(candidates).ConfigureAwait(false))[(remote.Port, local.Port)].FirstOrDefault(candidates.Contains);
+            : (await _connections.GetAsync(candidates).ConfigureAwait(false))[(remote.Port, local.Port)]
+                .FirstOrDefault(candidates.Contains);
 
     private static int ParsePort(string address) =>
         int.TryParse(address.AsSpan(address.LastIndexOf(':') + 1), provider: null, out var port) ? port : 0;

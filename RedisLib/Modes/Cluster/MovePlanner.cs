@@ -46,6 +46,7 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
             throw ReshardCommands.Stop("The move could evict keys, because the nodes allow neither MEMORY USAGE nor CONFIG. Allow either.");
         }
 
+        var isRepacked = false;
         try
         {
             Check(moves);
@@ -56,9 +57,10 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
                 .ConfigureAwait(false);
             moves = SlotBalance.Repack(moves, slot => sizes[slot].Bytes, target => shards[target].Min(node => node.Limit - node.Used));
             Check(moves);
+            isRepacked = true;
         }
 
-        return [.. moves.Select(move => move with { IsTight = isTight })];
+        return [.. moves.Select(move => move with { IsTight = isTight, IsRepacked = isRepacked })];
 
         void Check(IReadOnlyList<SlotMove> planned)
         {

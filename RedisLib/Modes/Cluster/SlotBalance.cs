@@ -8,6 +8,9 @@ internal sealed record SlotMove(ClusterNodeReport Source, ClusterNodeReport Targ
 {
     /// <summary>Gets whether the target might not have room for all of the data of its sources.</summary>
     public bool IsTight { get; init; }
+
+    /// <summary>Gets whether the slots were chosen for their small size, because the usual ones don't fit.</summary>
+    public bool IsRepacked { get; init; }
 }
 
 /// <summary>Calculates the fewest slot moves that give every master an equal share.</summary>
