@@ -151,8 +151,9 @@ resize_replicas() {
   for machine in cluster-2 cluster-3 cluster-4; do ask $machine config set maxmemory 1mb >/dev/null; done
   begin_resize '3 0 0'
   eventually 'the rejection for lack of memory' reports 'does not fit'
-  for machine in cluster-2 cluster-3 cluster-4; do ask $machine config set maxmemory 0 >/dev/null; done
+  for machine in cluster-2 cluster-3 cluster-4; do ask $machine config set maxmemory 1gb maxmemory-policy allkeys-lru >/dev/null; done
   finish_resize 'shrunk once the data fit'
+  expect 'the eviction policy' allkeys-lru "$(ask cluster-2 config get maxmemory-policy | tail -n 1)"
   resize '6 0 1'
 }
 

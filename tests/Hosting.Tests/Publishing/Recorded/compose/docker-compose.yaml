@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "37db1b9b"
+      redis-topologies.script: ca848972
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:

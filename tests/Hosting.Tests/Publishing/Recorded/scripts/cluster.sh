@@ -924,9 +924,10 @@ max_memory_percent=90
 measuring_timeout=300
 # MIGRATE blocks both masters, so the node timeout is raised for a key of this size, by one second for every 2 MiB.
 slow_key_bytes=4194304
-# The first file holds that timeout in milliseconds. The second has a line for each setting to restore: NODE NAME VALUE.
-transfer_timeout_file=/data/resharding-timeout
-changed_settings_file=/data/resharding-settings
+# The first file holds that timeout in milliseconds. The second has a line for each setting to restore: NODE NAME RUN_ID VALUE.
+# Both can outlive an upgrade, so their names end with the version of their format.
+transfer_timeout_file=/data/resharding-timeout-v1
+changed_settings_file=/data/resharding-settings-v1
 
 # has_room BYTES LARGEST_KEY CONTAINER_LIMIT: reads a node's INFO, and applies the same rule as RedisLib. The data also fills the
 # replication backlog, and a key occupies a client buffer while it's received.
@@ -1019,25 +1020,33 @@ copy_libraries() {
     [ "$(query "$2" -X payload function restore payload replace </tmp/functions)" = OK ]
 }
 
-# change_setting NODE NAME VALUE: saves the current value first, so that it's restored even after a crash.
 get_setting() { query "$1" config get "$2" | awk -v name="$2" 'NR == 1 && $0 != name { exit } NR == 2'; }
+run_id_of() { query "$1" info server | field run_id; }
+
+# change_setting NODE NAME VALUE: saves the current value first, so that it's restored even after a crash.
 change_setting() {
-  original=$(get_setting "$1" "$2")
-  [ -n "$original" ] || return
+  run_id=$(run_id_of "$1") original=$(get_setting "$1" "$2")
+  [ -n "$run_id" ] && [ -n "$original" ] || return
   [ "$original" != "$3" ] || return 0
-  grep -q "^$1 $2 " $changed_settings_file 2>/dev/null || echo "$1 $2 $original" >>$changed_settings_file
+  grep -q "^$1 $2 $run_id " $changed_settings_file 2>/dev/null || echo "$1 $2 $run_id $original" >>$changed_settings_file
   [ "$(query "$1" config set "$2" "$3")" = OK ]
 }
 
-# restore_setting NAME: fails if a remaining node doesn't respond. The next call tries that node again.
+# restore_setting NAME: fails if a remaining node doesn't respond. The next call tries that node again. A node that has restarted
+# keeps its value, because its configuration may have changed.
 restore_setting() {
   [ -s $changed_settings_file ] || return 0
-  while read -r changed name original; do
+  while read -r changed name saved_run_id original; do
     if [ "$name" = "$1" ]; then
-      reply=$(query "$changed" config set "$name" "$original" </dev/null)
-      [ -z "$reply" ] && contains "$nodes" "$changed" || continue
+      run_id=$(run_id_of "$changed" </dev/null)
+      case $run_id in
+        '') ;;
+        "$saved_run_id") [ -z "$(query "$changed" config set "$name" "$original" </dev/null)" ] || continue ;;
+        *) continue ;;
+      esac
+      contains "$nodes" "$changed" || continue
     fi
-    echo "$changed $name $original"
+    echo "$changed $name $saved_run_id $original"
   done <$changed_settings_file | save_file $changed_settings_file
   ! grep -q " $1 " $changed_settings_file
 }
