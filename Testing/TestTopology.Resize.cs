@@ -3,6 +3,12 @@ namespace RedisTopologies.Testing;
 /// <summary><content>Contains the methods that resize the topology.</content></summary>
 public sealed partial class TestTopology
 {
+    /// <summary>
+    /// Gets the message of the last resize that a method of this class completed, or <see langword="null"/> if there is none. If data may
+    /// have been lost, for example in a failover or an eviction, the message contains <c>Warning:</c> followed by the details.
+    /// </summary>
+    public string? LastResizeMessage { get; private set; }
+
     /// <summary>Starts a spare node and waits until it has a copy of the data. Declare spare nodes with <c>WithSpareNodes</c>.</summary>
     /// <param name="cancellationToken">A token to cancel the resize. Changes that were already made aren't undone.</param>
     /// <exception cref="NotSupportedException">The topology doesn't support this change.</exception>
@@ -33,7 +39,21 @@ public sealed partial class TestTopology
 
     private Task ResizeAsync(string command, TestNode? node, CancellationToken cancellationToken) =>
         TestApplication.HasCommand(Resource, command)
-            ? _application.ExecuteAsync(Resource, command, node, cancellationToken)
+            ? RunResizeAsync(command, node, cancellationToken)
             : throw new NotSupportedException(
                 $"{Name} doesn't support '{command}'. Only a cluster has shards, and a single node needs WithSpareNodes to get a replica.");
+
+    private async Task RunResizeAsync(string command, TestNode? node, CancellationToken cancellationToken)
+    {
+        var commands = _application.Application.ResourceCommands;
+        var result = await (node is null
+            ? commands.ExecuteCommandAsync(Resource, command, cancellationToken)
+            : commands.ExecuteCommandAsync(
+                Resource, command, new([new() { Name = "node", InputType = InputType.Text, Value = node.Name }]), cancellationToken))
+            .ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        LastResizeMessage = result.Success
+            ? result.Message
+            : throw new InvalidOperationException($"The command {command} failed on {Name}: {result.Message}\n{_application.Report}");
+    }
 }
