@@ -33,6 +33,11 @@ internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<str
 
     public bool IsFreeingMemory => Info.GetNumber("lazyfree_pending_objects") > 0;
 
+    public bool IsMaster => Info.GetValueOrDefault("role") == "master";
+
+    /// <summary>Gets an ID that changes when the server restarts.</summary>
+    public string? RunId => Info.GetValueOrDefault("run_id");
+
     public long EvictedKeys => Info.GetNumber("evicted_keys");
 
     public bool HasLibraries => Info.GetNumber("number_of_libraries") > 0;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace RedisLib.Modes.Cluster;
 
-/// <summary>Records where slots came from, and the failovers and evictions during a resize. This class performs no I/O.</summary>
+/// <summary>Records where slots came from, and the events that may lose data during a resize. This class performs no I/O.</summary>
 internal sealed class ReshardHistory
 {
     /// <summary>The ID of the master that each slot returns to in a rollback.</summary>
@@ -10,7 +10,7 @@ internal sealed class ReshardHistory
 
     /// <summary>The ID of the master that each node last replicated, or null if the node was a master.</summary>
     private readonly Dictionary<RedisEndpoint, string?> _masters = [];
-    private readonly Dictionary<RedisEndpoint, long> _evicted = [];
+    private readonly Dictionary<RedisEndpoint, NodeUsage> _usages = [];
     private readonly HashSet<int> _returning = [];
 
     /// <summary>Gets the events that may have lost data, and the settings that weren't restored.</summary>
@@ -96,17 +96,24 @@ internal sealed class ReshardHistory
         }
     }
 
-    /// <summary>Detects the evictions since the previous call.</summary>
+    /// <summary>Detects the restarts and evictions since the previous call.</summary>
     public void Observe(IEnumerable<NodeUsage> nodes)
     {
         foreach (var node in nodes)
         {
-            if (node.EvictedKeys - _evicted.GetValueOrDefault(node.Endpoint, node.EvictedKeys) is > 0 and var count)
+            var previous = _usages.GetValueOrDefault(node.Endpoint, node);
+            if (node.IsMaster && node.RunId != previous.RunId)
             {
-                Warn(string.Create(CultureInfo.InvariantCulture, $"{node.Endpoint} evicted {count:N0} keys during the resize."));
+                Warn($"{node.Endpoint} restarted during the resize. Any keys that it hadn't saved are lost.");
             }
 
-            _evicted[node.Endpoint] = node.EvictedKeys;
+            if (node.EvictedKeys - previous.EvictedKeys is > 0 and var count)
+            {
+                var keys = count == 1 ? "key" : "keys";
+                Warn(string.Create(CultureInfo.InvariantCulture, $"{node.Endpoint} evicted {count:N0} {keys} during the resize."));
+            }
+
+            _usages[node.Endpoint] = node;
         }
     }
 

@@ -112,6 +112,23 @@ public sealed class ReshardSimulationTests
     }
 
     [Fact]
+    public async Task A_target_and_its_replica_cannot_evict_while_it_imports_slots()
+    {
+        HashSet<string> policies = [];
+        _cluster.Interfere = () =>
+        {
+            policies.UnionWith(_cluster.Nodes.Where(node => (node.Master ?? node).Importing.Count > 0)
+                .Select(node => node.Settings["maxmemory-policy"]));
+            return false;
+        };
+
+        await _cluster.ReshardAsync(3, LastShard);
+
+        Assert.Equal("noeviction", Assert.Single(policies));
+        AssertIntact();
+    }
+
+    [Fact]
     public async Task An_eviction_on_a_source_is_reported()
     {
         _cluster.Interfere = () =>
@@ -126,7 +143,27 @@ public sealed class ReshardSimulationTests
 
         await _cluster.ReshardAsync(3, LastShard);
 
-        Assert.Contains("evicted 1 key", Assert.Single(_cluster.Warnings), StringComparison.Ordinal);
+        Assert.Contains("evicted 1 key ", Assert.Single(_cluster.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(4, false)]
+    public async Task A_restart_is_reported_if_the_node_is_a_master(int index, bool isReported)
+    {
+        _cluster.Interfere = () =>
+        {
+            if (_cluster.Nodes[index].Restarts == 0 && _cluster.Nodes[3].Migrating.Count > 0)
+            {
+                _cluster.Crash(_cluster.Nodes[index], failsOver: false);
+            }
+
+            return false;
+        };
+
+        await _cluster.ReshardAsync(3, LastShard);
+
+        Assert.Equal(isReported, _cluster.Warnings.Any(warning => warning.Contains("restarted", StringComparison.Ordinal)));
     }
 
     /// <summary>Builds a random cluster, and resizes it while faults occur. A canceled resize is followed by a rebalance.</summary>

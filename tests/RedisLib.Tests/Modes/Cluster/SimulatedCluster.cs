@@ -90,6 +90,7 @@ internal sealed class SimulatedCluster : TimeProvider, IReshardNodes
     public void Crash(SimulatedNode node, bool failsOver)
     {
         (node.DownUntil, node.Settings) = (_now + TimeSpan.FromSeconds(2), new(node.File));
+        node.Restarts++;
         _imports.Remove(node);
         if (failsOver)
         {
@@ -210,6 +211,7 @@ internal sealed class SimulatedCluster : TimeProvider, IReshardNodes
         ["INFO"] => RespValue.BulkString(
             $"used_memory:{node.Used}\nused_memory_startup:{SimulatedNode.BaseBytes}\nmaxmemory:{node.Settings["maxmemory"]}\n"
             + $"maxmemory_policy:{node.Settings["maxmemory-policy"]}\nevicted_keys:{node.Evicted}\n"
+            + $"run_id:{node.Restarts}\nrole:{(node.Master is null ? "master" : "slave")}\n"
             + $"number_of_libraries:{node.Data.Libraries.Count}\ndb0:keys={node.Data.Count},expires=0"),
         ["CONFIG", "GET", var name] => Texts(name, node.Settings[name]),
         ["CONFIG", "SET", var name, not "?" and var value] => RespValue.SimpleString(node.Settings[name] = value),

@@ -18,6 +18,8 @@ internal sealed class SimulatedNode(int number, IReadOnlyDictionary<string, stri
     /// <summary>Gets or sets the time at which a crashed node is back, or null if the node is up.</summary>
     public TimeSpan? DownUntil { get; set; }
 
+    public int Restarts { get; set; }
+
     public Dictionary<string, string> File { get; } = new(file);
 
     public Dictionary<string, string> Settings { get; set; } = new(file);
