@@ -30,7 +30,9 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
 
     /// <summary>The nodes to remove. After a rollback, these are the nodes that had joined.</summary>
     private IReadOnlyList<string> _leaving = resize.Leaving;
-    private IReadOnlyList<RedisEndpoint>? _masters;
+
+    /// <summary>The roles at the previous check for failovers, including the failovers that the resize itself has started since.</summary>
+    private TopologyDescription? _expected;
 
     /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
@@ -42,10 +44,11 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// <exception cref="DistributedApplicationException">A new node failed to start.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        _masters ??= (await _controller.PollAsync(cancellationToken).ConfigureAwait(false)).Masters;
+        _expected ??= await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
         await StartNodesAsync(cancellationToken).ConfigureAwait(false);
         if (resize.Shards is { } shards)
         {
+            await DetectFailoversAsync(cancellationToken).ConfigureAwait(false);
             await ReshardAsync(shards, cancellationToken).ConfigureAwait(false);
         }
         else
@@ -56,6 +59,7 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         }
 
         await RemoveNodesAsync(cancellationToken).ConfigureAwait(false);
+        await DetectFailoversAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     public void Report(ReshardProgress value)
@@ -84,13 +88,17 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// <summary>Records the unplanned failovers since the previous check. A Raft group loses nothing when its leader changes.</summary>
     private async Task DetectFailoversAsync(CancellationToken cancellationToken)
     {
-        var masters = (await _controller.PollAsync(cancellationToken).ConfigureAwait(false)).Masters;
-        foreach (var master in topology.VotesOnMembership || _masters is not [_, ..] ? [] : masters.Except(_masters))
+        var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+
+        // A node that didn't respond to the previous check may have been a master all along.
+        var promoted = topology.VotesOnMembership || _expected is not { Masters: [_, ..] } ? [] : observed.Masters.Except(_expected.Masters)
+            .Except(_expected.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint));
+        foreach (var master in promoted)
         {
             _warnings.Enqueue($"{_controller.GetName(master)} took over in a failover during the resize. Recent writes may be lost.");
         }
 
-        _masters = masters.Count > 0 ? masters : _masters;
+        _expected = observed.Masters.Count > 0 ? observed : _expected;
     }
 
     private async Task RemoveNodesAsync(CancellationToken cancellationToken)
@@ -132,6 +140,9 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     private async Task ReshardAsync(int shards, CancellationToken cancellationToken)
     {
         RedisEndpoint[] leaving = [.. Leaving.Select(node => _controller.GetEndpoint(node.Name))];
+
+        // Resharding creates masters, and reports the failovers that happen meanwhile.
+        _expected = null;
         try
         {
             await _controller.ChangeAsync(
@@ -153,6 +164,7 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         }
 
         _membership.Masters = shards;
+        _expected = await _controller.PollAsync(CancellationToken.None).ConfigureAwait(false);
         await (leaving.Length > 0 ? WaitForClientsAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
     }
 
@@ -193,7 +205,7 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
                 var successor = new ResizeRules(topology, observed, _controller.GetEndpoint).FindSuccessor(node.Name, resize.Leaving)
                     ?? throw new RedisAdministrationException($"No synchronized replica can take over from {node.Name}.");
                 _membership.ResizeStep = $"failing over to {successor}";
-                _masters = [.. observed.Masters, _controller.GetEndpoint(successor)];
+                _expected = observed with { Masters = [.. observed.Masters, _controller.GetEndpoint(successor)] };
                 await _controller.FailOverAsync(successor, cancellationToken).ConfigureAwait(false);
                 await WaitForClientsAsync(cancellationToken).ConfigureAwait(false);
             }
