@@ -213,11 +213,11 @@ public sealed class TestApplication : IAsyncDisposable
     internal static bool HasCommand(IResource resource, string command) =>
         resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
 
-    /// <summary>Executes a resource command, as if it were invoked from the dashboard.</summary>
+    /// <summary>Executes a resource command, as if it were invoked from the dashboard, and returns its message.</summary>
     /// <exception cref="InvalidOperationException">
     /// The command was rejected or failed. The message includes the <see cref="Report"/>.
     /// </exception>
-    internal async Task ExecuteAsync(
+    internal async Task<string?> ExecuteAsync(
         IResource resource, string command, TestNode? node = null, CancellationToken cancellationToken = default)
     {
         var commands = Application.ResourceCommands;
@@ -227,10 +227,9 @@ public sealed class TestApplication : IAsyncDisposable
                 resource, command, new([new() { Name = "node", InputType = InputType.Text, Value = node.Name }]), cancellationToken))
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        if (!result.Success)
-        {
-            throw new InvalidOperationException($"The command {command} failed on {resource.Name}: {result.Message}\n{Report}");
-        }
+        return result.Success
+            ? result.Message
+            : throw new InvalidOperationException($"The command {command} failed on {resource.Name}: {result.Message}\n{Report}");
     }
 
     internal CustomResourceSnapshot? GetState(IResource resource) =>

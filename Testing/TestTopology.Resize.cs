@@ -43,17 +43,6 @@ public sealed partial class TestTopology
             : throw new NotSupportedException(
                 $"{Name} doesn't support '{command}'. Only a cluster has shards, and a single node needs WithSpareNodes to get a replica.");
 
-    private async Task RunResizeAsync(string command, TestNode? node, CancellationToken cancellationToken)
-    {
-        var commands = _application.Application.ResourceCommands;
-        var result = await (node is null
-            ? commands.ExecuteCommandAsync(Resource, command, cancellationToken)
-            : commands.ExecuteCommandAsync(
-                Resource, command, new([new() { Name = "node", InputType = InputType.Text, Value = node.Name }]), cancellationToken))
-            .ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        LastResizeMessage = result.Success
-            ? result.Message
-            : throw new InvalidOperationException($"The command {command} failed on {Name}: {result.Message}\n{_application.Report}");
-    }
+    private async Task RunResizeAsync(string command, TestNode? node, CancellationToken cancellationToken) =>
+        LastResizeMessage = await _application.ExecuteAsync(Resource, command, node, cancellationToken).ConfigureAwait(false);
 }

@@ -41,8 +41,8 @@ public interface IClusterAdministrator : IResizableAdministrator
 public sealed record ReshardProgress(string Step, int MovedSlots, int TotalSlots)
 {
     /// <summary>
-    /// Gets the unplanned failovers and the evictions so far, and any settings that couldn't be restored. The last report has all of them,
-    /// even if resharding fails or is canceled.
+    /// Gets the warnings so far, such as unplanned failovers, evictions, and settings that couldn't be restored. The last report has all of
+    /// them, even if resharding fails or is canceled.
     /// </summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

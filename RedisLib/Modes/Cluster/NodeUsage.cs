@@ -89,7 +89,7 @@ internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<str
     public string DescribeShortage(long bytes, long largestKeyBytes, int percent) =>
         $"{Endpoint} would need about {Format(GetPeak(bytes, largestKeyBytes))}, but "
         + $"{(Limit == MaxMemory ? "its maxmemory" : "the memory of its machine")} is {Format(Limit)}"
-        + (percent < RollbackPercent ? $", of which a resize fills at most {PlannedPercent}%" : null)
+        + (percent < RollbackPercent ? $", of which a resize fills at most {Format(Limit / 100 * PlannedPercent)}" : null)
         + ". Raise the limit, or delete keys first.";
 
     private static long GetPart(string value, string name) =>

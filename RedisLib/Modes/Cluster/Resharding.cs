@@ -293,6 +293,11 @@ internal sealed class Resharding
         await _planner.ThrowIfReadOnlyAsync(isFirst ? moves : [], _up).ConfigureAwait(false);
         moves = await _planner.PlanAsync(moves, _up, isFirst ? NodeUsage.PlannedPercent : NodeUsage.MovingPercent).ConfigureAwait(false);
         _history.AddMoves(moves);
+        if (isFirst && moves.Any(move => move.IsRepacked && !_leaving.Contains(move.Source.Endpoint)))
+        {
+            _history.Warn("An even share of the data didn't fit, so the smallest slots were chosen. Some shards may keep all their keys.");
+        }
+
         await MoveAsync(moves, NodeUsage.MovingPercent, cancellationToken).ConfigureAwait(false);
     }
 

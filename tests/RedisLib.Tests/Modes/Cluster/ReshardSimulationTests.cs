@@ -49,6 +49,20 @@ public sealed class ReshardSimulationTests
     }
 
     [Fact]
+    public async Task A_new_shard_that_only_has_room_for_the_smallest_slots_is_reported()
+    {
+        _cluster = new(shards: 4, owners: 3);
+        _cluster.Nodes[3].Settings["maxmemory"] = _cluster.Nodes[3].File["maxmemory"] = $"{Limit / 4}";
+        Fill(slot: 16383, keys: 30, 10 * Mebibyte);
+        Fill(slot: 10923, keys: 30, 10 * Mebibyte);
+
+        await _cluster.ReshardAsync(4, []);
+
+        AssertIntact();
+        Assert.Contains("smallest slots", Assert.Single(_cluster.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_replica_with_a_lower_limit_stops_the_resize()
     {
         Fill(slot: 16000, keys: 50, 10 * Mebibyte);
