@@ -1,8 +1,7 @@
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -22,15 +21,14 @@ internal static class FaultCommands
 
     private const string AllPeers = "all";
 
-    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder)
+    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
-        var topology = builder.Resource;
-        if (!topology.Settings.FaultInjection)
+        if (!topology.Resource.Settings.FaultInjection)
         {
             return;
         }
 
-        if (topology.Shape.Nodes > 1)
+        if (topology.Plan.Shape.Nodes > 1)
         {
             builder.AddCommand(
                 Split,
@@ -46,7 +44,7 @@ internal static class FaultCommands
                 });
         }
 
-        builder.AddCommand(Heal, "Heal network", context => HealAsync(context, topology, node: null), new CommandOptions
+        builder.AddCommand(Heal, "Heal network", _ => HealAsync(topology, node: null), new CommandOptions
         {
             Description = "Ends all injected network faults.",
             IconName = "PlugConnected",
@@ -54,9 +52,9 @@ internal static class FaultCommands
         });
     }
 
-    public static void AddToNode(IResourceBuilder<IRedisNodeResource> builder)
+    public static void AddToNode(IResourceBuilder<IRedisNodeResource> builder, RunningTopology topology)
     {
-        var (topology, node) = (builder.Resource.Topology, builder.Resource.Name);
+        var node = builder.Resource.Name;
         void Add(string name, string display, string icon, string description, Func<ExecuteCommandContext, NetworkFault> create,
             params InteractionInput[] inputs) => builder.AddCommand(
             name,
@@ -64,17 +62,17 @@ internal static class FaultCommands
             context => InjectAsync(context, topology, () => create(context)),
             new() { Description = description, IconName = icon, Arguments = inputs, UpdateState = NodeCommands.WhenRunning });
 
-        if (topology.Settings.FaultInjection || topology.SelfPartition is not null)
+        if (topology.Resource.Settings.FaultInjection || topology.Resource.SelfPartition is not null)
         {
-            AddPartitionAndHeal(builder);
+            AddPartitionAndHeal(builder, topology);
         }
 
-        if (!topology.Settings.FaultInjection)
+        if (!topology.Resource.Settings.FaultInjection)
         {
             return;
         }
 
-        if (topology.Shape.Nodes > 1)
+        if (topology.Plan.Shape.Nodes > 1)
         {
             Add(CutOneWay, "Cut one direction", "ArrowRight", "Holds back what this node sends to a peer. It still receives.",
                 context => new NetworkFault.OneWayCut(node, GetText(context, "to") is not AllPeers and var to ? to : null),
@@ -84,12 +82,12 @@ internal static class FaultCommands
                     Label = "Receiver",
                     InputType = InputType.Choice,
                     Value = AllPeers,
-                    Options = [new(AllPeers, "All peers"), .. topology.Shape.NodeNames(topology.Name).Except([node])
+                    Options = [new(AllPeers, "All peers"), .. topology.Plan.Nodes.Select(other => other.Name).Except([node])
                         .Select(other => KeyValuePair.Create(other, other))],
                 });
         }
 
-        if (topology.Shape.HasReplicas && !builder.Resource.IsSentinel)
+        if (topology.Plan.Shape.HasReplicas && !builder.Resource.IsSentinel)
         {
             Add(AddReplicationLag, "Add replication lag", "History",
                 "Delays the data that this node replicates to others. If the node is killed, the delayed data is lost.",
@@ -107,7 +105,7 @@ internal static class FaultCommands
             "Lets this node run a client's command, but resets the connection instead of delivering the reply.",
             context => new NetworkFault.DropReply(node, GetText(context, "command"), GetNumber(context, "count")),
             Input("command", "Command", InputType.Text, "INCR"), Input("count", "Number of replies", InputType.Number, "1"));
-        builder.AddCommand(ResetConnections, "Reset connections", context => ResetAsync(context, builder.Resource), new CommandOptions
+        builder.AddCommand(ResetConnections, "Reset connections", context => ResetAsync(context, topology, node), new CommandOptions
         {
             Description = "Resets every connection to and from this node. Clients and peers can reconnect immediately.",
             IconName = "ArrowReset",
@@ -115,16 +113,16 @@ internal static class FaultCommands
         });
     }
 
-    private static void AddPartitionAndHeal(IResourceBuilder<IRedisNodeResource> node)
+    private static void AddPartitionAndHeal(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
     {
-        node.AddCommand(Partition, "Partition from peers", context => PartitionAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Partition, "Partition from peers", context => PartitionAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Simulates a network partition between this node and its peers. Clients can still connect to the node.",
-            ConfirmationMessage = $"Partition {node.Resource.Name} from its peers? {node.Resource.Topology.PartitionWarning}",
+            ConfirmationMessage = $"Partition {node.Resource.Name} from its peers? {topology.Resource.PartitionWarning}",
             IconName = "PlugDisconnected",
             UpdateState = context => IsPartitioned(context) ? ResourceCommandState.Hidden : NodeCommands.WhenRunning(context),
         });
-        node.AddCommand(Heal, "Heal", context => HealAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Heal, "Heal", context => HealNodeAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Ends the injected network faults that affect this node.",
             IconName = "PlugConnected",
@@ -132,19 +130,21 @@ internal static class FaultCommands
         });
     }
 
-    private static async Task<ExecuteCommandResult> PartitionAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> PartitionAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
         var fault = new NetworkFault.Partition(node.Name) { EndsOnRestart = true };
-        var result = await InjectAsync(context, node.Topology, () => fault).ConfigureAwait(false);
-        return !result.Success && node.Topology.SelfPartition is { } partition
-            ? await partition(context, node, true).ConfigureAwait(false)
+        var result = await InjectAsync(context, topology, () => fault).ConfigureAwait(false);
+        return !result.Success && topology.Resource.SelfPartition is { } partition
+            ? await partition(topology, node, true, context.CancellationToken).ConfigureAwait(false)
             : result;
     }
 
-    private static Task<ExecuteCommandResult> HealAsync(ExecuteCommandContext context, IRedisNodeResource node) =>
-        NodeCommands.GetController(context, node).Faults.GetFaults(node.Name).Count == 0 && node.Topology.SelfPartition is { } partition
-            ? partition(context, node, false)
-            : HealAsync(context, node.Topology, node.Name);
+    private static Task<ExecuteCommandResult> HealNodeAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node) =>
+        topology.Controller.Faults.GetFaults(node.Name).Count == 0 && topology.Resource.SelfPartition is { } partition
+            ? partition(topology, node, false, context.CancellationToken)
+            : HealAsync(topology, node.Name);
 
     private static bool IsPartitioned(UpdateCommandStateContext context) =>
         NodeCommands.GetProperty(context.ResourceSnapshot, NodeStatus.PartitionedProperty) is not null;
@@ -172,29 +172,25 @@ internal static class FaultCommands
     private static TimeSpan GetDelay(ExecuteCommandContext context) => TimeSpan.FromMilliseconds(GetNumber(context, "milliseconds"));
 
     private static Task<ExecuteCommandResult> InjectAsync(
-        ExecuteCommandContext context, RedisTopologyResource topology, Func<NetworkFault> create) => RunAsync(
-        context,
+        ExecuteCommandContext context, RunningTopology topology, Func<NetworkFault> create) => RunAsync(
         topology,
         async faults => (await faults.InjectAsync(create(), context.CancellationToken).ConfigureAwait(false)).Fault.Description);
 
-    private static Task<ExecuteCommandResult> ResetAsync(ExecuteCommandContext context, IRedisNodeResource node) => RunAsync(
-        context,
-        node.Topology,
-        async faults => $"Reset {await faults.ResetConnectionsAsync(node.Name, context.CancellationToken).ConfigureAwait(false)} "
-            + $"connections of {node.Name}");
+    private static Task<ExecuteCommandResult> ResetAsync(ExecuteCommandContext context, RunningTopology topology, string node) => RunAsync(
+        topology,
+        async faults => $"Reset {await faults.ResetConnectionsAsync(node, context.CancellationToken).ConfigureAwait(false)} "
+            + $"connections of {node}");
 
-    private static Task<ExecuteCommandResult> HealAsync(ExecuteCommandContext context, RedisTopologyResource topology, string? node) =>
-        RunAsync(context, topology, async faults => (await faults.HealAsync(node).ConfigureAwait(false)).Count > 0
+    private static Task<ExecuteCommandResult> HealAsync(RunningTopology topology, string? node) =>
+        RunAsync(topology, async faults => (await faults.HealAsync(node).ConfigureAwait(false)).Count > 0
             ? $"The network faults of {node ?? topology.Name} have ended"
             : $"{node ?? topology.Name} has no network faults");
 
-    private static async Task<ExecuteCommandResult> RunAsync(
-        ExecuteCommandContext context, RedisTopologyResource topology, Func<FaultInjector, Task<string>> run)
+    private static async Task<ExecuteCommandResult> RunAsync(RunningTopology topology, Func<FaultInjector, Task<string>> run)
     {
         try
         {
-            var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
-            return CommandResults.Success(await run(controller.Faults).ConfigureAwait(false));
+            return CommandResults.Success(await run(topology.Controller.Faults).ConfigureAwait(false));
         }
         catch (DistributedApplicationException failure)
         {

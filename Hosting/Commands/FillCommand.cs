@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -22,29 +21,25 @@ internal static class FillCommand
     /// <summary>The timeout for each write. It is long enough to wait out a failover or a busy server.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
-    public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RedisTopologyResource topology)
+    public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RunningTopology topology)
     {
         var start = Stopwatch.GetTimestamp();
         try
         {
-            var connectionString = await topology.ConnectionStringExpression.GetValueAsync(context.CancellationToken).ConfigureAwait(false);
-            var options = RedisConnectionString.Parse(topology.Mode, connectionString ?? string.Empty) with
+            var options = await topology.GetClientOptionsAsync(context.CancellationToken).ConfigureAwait(false) with
             {
-                Name = topology.Name,
-                Tls = topology.Tls,
                 CommandTimeout = WriteTimeout / 2,
                 OperationTimeout = WriteTimeout,
             };
-            var connection = RedisConnection.Create(options, context.Services.GetService<ILoggerFactory>());
+            var connection = RedisConnection.Create(options, topology.Services.Loggers);
             await using (connection.ConfigureAwait(false))
             {
-                var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
                 var result = connection is IRedisClusterConnection cluster
                     ? await cluster.FillAsync(Count, context.CancellationToken).ConfigureAwait(false)
                     : await FillAsync(connection, context.CancellationToken).ConfigureAwait(false);
                 return CommandResults.Success(
                     $"{result.Count:N0} keys written",
-                    FormatTable(result, controller, Stopwatch.GetElapsedTime(start)),
+                    FormatTable(result, topology.Controller, Stopwatch.GetElapsedTime(start)),
                     CommandResultFormat.Markdown,
                     displayImmediately: true);
             }

@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Planning;
+
 namespace RedisTopologies.Hosting.Commands;
 
 /// <summary>Defines the optional command argument that selects a data node of a topology.</summary>
@@ -7,10 +9,10 @@ internal static class NodeArgument
     private const string Automatic = "auto";
 
     /// <summary>Creates the argument.</summary>
-    /// <param name="topology">The topology.</param>
+    /// <param name="plan">The plan of the topology.</param>
     /// <param name="label">The label of the argument.</param>
     /// <param name="automatic">A description of the node that is selected by default.</param>
-    public static InteractionInput Create(RedisTopologyResource topology, string label, string automatic) => new()
+    public static InteractionInput Create(TopologyPlan plan, string label, string automatic) => new()
     {
         Name = Name,
         Label = label,
@@ -19,7 +21,7 @@ internal static class NodeArgument
         Options =
         [
             new(Automatic, automatic),
-            .. topology.Shape.NodeNames(topology.Name).Take(topology.Shape.DataNodes).Select(node => KeyValuePair.Create(node, node)),
+            .. plan.DataNodes.Select(node => KeyValuePair.Create(node.Name, node.Name)),
         ],
     };
 

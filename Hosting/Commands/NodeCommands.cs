@@ -1,7 +1,7 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -19,29 +19,29 @@ internal static class NodeCommands
     /// </summary>
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(15);
 
-    public static void Add(IResourceBuilder<IRedisNodeResource> node)
+    public static void Add(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
     {
-        if (!node.Resource.IsSentinel && node.Resource.Topology.Shape.HasReplicas)
+        if (!node.Resource.IsSentinel && topology.Plan.Shape.HasReplicas)
         {
-            AddFailOver(node);
+            AddFailOver(node, topology);
         }
 
-        node.Resource.Topology.AddNodeCommands(node);
-        node.AddCommand(Kill, "Kill", context => KillAsync(context, node.Resource), new CommandOptions
+        topology.Resource.AddNodeCommands(node, topology);
+        node.AddCommand(Kill, "Kill", context => KillAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Kills the server immediately to simulate a crash.",
-            ConfirmationMessage = $"Kill {node.Resource.Name}? {node.Resource.Topology.CrashWarning}",
+            ConfirmationMessage = $"Kill {node.Resource.Name}? {topology.Resource.CrashWarning}",
             IconName = "Flash",
             UpdateState = WhenRunning,
         });
-        node.AddCommand(Pause, "Pause", context => PauseAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Pause, "Pause", context => PauseAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Suspends the server to simulate a hang. Connections stay open, but the server doesn't respond.",
             ConfirmationMessage = $"Pause {node.Resource.Name}? It won't respond until you resume it.",
             IconName = "Pause",
             UpdateState = context => IsPaused(context.ResourceSnapshot) ? ResourceCommandState.Hidden : WhenRunning(context),
         });
-        node.AddCommand(Resume, "Resume", context => ResumeAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Resume, "Resume", context => ResumeAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Resumes a paused server.",
             IconName = "PlayCircle",
@@ -49,11 +49,11 @@ internal static class NodeCommands
         });
     }
 
-    private static void AddFailOver(IResourceBuilder<IRedisNodeResource> node)
+    private static void AddFailOver(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
     {
-        var (command, roles) = (node.Resource.Topology.Failover, node.Resource.Topology.RoleNames);
+        var (command, roles) = (topology.Resource.Failover, topology.Resource.RoleNames);
         node.AddCommand(command.NodeCommandName, command.NodeDisplayName, context =>
-            FailOverAsync(context, node.Resource), new CommandOptions
+            FailOverAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = command.GetNodeDescription(roles),
             IconName = "ArrowSwap",
@@ -64,48 +64,52 @@ internal static class NodeCommands
         node.AddAlias(FailoverCommand.Default.NodeCommandName, command.NodeCommandName);
     }
 
-    private static async Task<ExecuteCommandResult> FailOverAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> FailOverAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
-        var role = GetController(context, node).GetNodeDescription(node.Name)?.Role;
+        var role = topology.Controller.GetNodeDescription(node.Name)?.Role;
         return role == NodeRole.Replica
-            ? await TopologyCommands.FailOverAsync(context, node.Topology, node.Name).ConfigureAwait(false)
-            : CommandResults.Failure($"{node.Name} can't be promoted because it isn't currently a {node.Topology.RoleNames.Replica}.");
+            ? await TopologyCommands.FailOverAsync(context, topology, node.Name).ConfigureAwait(false)
+            : CommandResults.Failure($"{node.Name} can't be promoted because it isn't currently a {topology.Resource.RoleNames.Replica}.");
     }
 
-    private static async Task<ExecuteCommandResult> KillAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> KillAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Kill).ConfigureAwait(false) is { } error)
+        if (await NodeSignals.SendAsync(topology, node, NodeSignal.Kill, context.CancellationToken).ConfigureAwait(false) is { } error)
         {
             return CommandResults.Failure(error);
         }
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         timeout.CancelAfter(ExitTimeout);
-        var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
+        var notifications = topology.Services.Notifications;
         await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, timeout.Token).ConfigureAwait(false);
-        await GetController(context, node).ClearFaultsAsync(node).ConfigureAwait(false);
+        await topology.Controller.ClearFaultsAsync(node).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} was killed");
     }
 
-    private static async Task<ExecuteCommandResult> PauseAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> PauseAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Pause).ConfigureAwait(false) is { } error)
+        if (await NodeSignals.SendAsync(topology, node, NodeSignal.Pause, context.CancellationToken).ConfigureAwait(false) is { } error)
         {
             return CommandResults.Failure(error);
         }
 
-        await GetController(context, node).ShowPausedAsync(node, isPaused: true).ConfigureAwait(false);
+        await topology.Controller.ShowPausedAsync(node, isPaused: true).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} is paused");
     }
 
-    private static async Task<ExecuteCommandResult> ResumeAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> ResumeAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
-        if (await NodeSignals.SendAsync(context, node, NodeSignal.Resume).ConfigureAwait(false) is { } error)
+        if (await NodeSignals.SendAsync(topology, node, NodeSignal.Resume, context.CancellationToken).ConfigureAwait(false) is { } error)
         {
             return CommandResults.Failure(error);
         }
 
-        await GetController(context, node).ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
+        await topology.Controller.ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} has resumed");
     }
 
@@ -116,7 +120,4 @@ internal static class NodeCommands
 
     internal static ResourceCommandState WhenRunning(UpdateCommandStateContext context) =>
         NodeStates.IsRunning(context.ResourceSnapshot.State?.Text) ? ResourceCommandState.Enabled : ResourceCommandState.Disabled;
-
-    internal static TopologyController GetController(ExecuteCommandContext context, IRedisNodeResource node) =>
-        context.Services.GetRequiredKeyedService<TopologyController>(node.Topology.Name);
 }

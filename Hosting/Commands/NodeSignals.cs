@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Commands;
@@ -22,11 +22,12 @@ internal static class NodeSignals
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Sends a signal to a node. Returns null on success, or an error message on failure.</summary>
-    public static async Task<string?> SendAsync(ExecuteCommandContext context, IRedisNodeResource node, NodeSignal signal)
+    public static async Task<string?> SendAsync(
+        RunningTopology topology, IRedisNodeResource node, NodeSignal signal, CancellationToken cancellationToken)
     {
         // Aspire exposes the process ID or container ID of a resource as a snapshot property.
-        var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
-        var current = await notifications.WaitForResourceAsync(node.Name, _ => true, context.CancellationToken).ConfigureAwait(false);
+        var notifications = topology.Services.Notifications;
+        var current = await notifications.WaitForResourceAsync(node.Name, _ => true, cancellationToken).ConfigureAwait(false);
         var properties = current.Snapshot.Properties;
         var idValue = properties.FirstOrDefault(property => property.Name is "executable.pid" or "container.id")?.Value;
         if (!NodeStates.IsRunning(current.Snapshot.State?.Text)

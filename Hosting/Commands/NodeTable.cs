@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Resp;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -13,7 +14,7 @@ internal abstract class NodeTable(string name, string displayName)
 
     public string DisplayName => displayName;
 
-    public abstract IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology);
+    public abstract IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan);
 
     public abstract RedisCommand GetQuery(RedisTopologyResource topology);
 

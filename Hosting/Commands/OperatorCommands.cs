@@ -1,7 +1,7 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -11,10 +11,9 @@ internal static class OperatorCommands
     public const string ForceFailOver = "force-fail-over";
     public const string Demote = "demote";
 
-    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder)
+    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
-        var topology = builder.Resource;
-        if (!topology.Shape.HasReplicas)
+        if (!topology.Plan.Shape.HasReplicas)
         {
             return;
         }
@@ -25,19 +24,19 @@ internal static class OperatorCommands
             ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost, "
                 + "and so will all writes that the old master accepts until you demote it.",
             IconName = "Warning",
-            Arguments = [NodeArgument.Create(topology, "Replica to promote", "The most up-to-date replica")],
+            Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
             UpdateState = TopologyCommands.WhenRunning,
         });
     }
 
-    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node)
+    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
     {
-        if (!node.Resource.Topology.Shape.HasReplicas)
+        if (!topology.Plan.Shape.HasReplicas)
         {
             return;
         }
 
-        node.AddCommand(Demote, "Demote to replica", context => DemoteAsync(context, node.Resource), new CommandOptions
+        node.AddCommand(Demote, "Demote to replica", context => DemoteAsync(context, topology, node.Resource), new CommandOptions
         {
             Description = "Makes this second master a replica of the current master and waits until it's synchronized.",
             ConfirmationMessage = $"Demote {node.Resource.Name}? All writes that only this node has will be permanently lost.",
@@ -50,9 +49,9 @@ internal static class OperatorCommands
     private static bool IsSecondMaster(CustomResourceSnapshot snapshot) =>
         NodeCommands.GetProperty(snapshot, NodeStatus.ProblemProperty)?.EndsWith(SecondMasters.Remedy, StringComparison.Ordinal) == true;
 
-    private static async Task<ExecuteCommandResult> ForceFailOverAsync(ExecuteCommandContext context, RedisTopologyResource topology)
+    private static async Task<ExecuteCommandResult> ForceFailOverAsync(ExecuteCommandContext context, RunningTopology topology)
     {
-        var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
+        var controller = topology.Controller;
         var node = NodeArgument.GetValue(context);
         try
         {
@@ -68,9 +67,10 @@ internal static class OperatorCommands
         }
     }
 
-    private static async Task<ExecuteCommandResult> DemoteAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> DemoteAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
-        var controller = NodeCommands.GetController(context, node);
+        var controller = topology.Controller;
         try
         {
             await controller.DemoteAsync(node.Name, context.CancellationToken).ConfigureAwait(false);

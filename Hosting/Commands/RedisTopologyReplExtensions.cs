@@ -1,5 +1,3 @@
-using RedisTopologies.Hosting.Commands;
-
 namespace Aspire.Hosting;
 
 /// <summary>Provides extension methods for adding a redis-cli prompt to a Redis topology.</summary>
@@ -19,12 +17,7 @@ public static class RedisTopologyReplExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        if (builder.Resource.NodesInModel is { } nodes)
-        {
-            ReplCommand.Add(builder);
-            nodes.Configure(ReplCommand.Add);
-        }
-
+        builder.Resource.Settings.HasRepl = true;
         return builder;
     }
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Runtime;
 
 // Aspire's terminal API is experimental. This is the only file that uses it.
@@ -18,21 +18,21 @@ internal static class ReplCommand
 
     private static readonly string[] Clients = ["redis-cli", "valkey-cli"];
 
-    public static void Add(IResourceBuilder<RedisTopologyResource> topology) =>
-        Add(topology, "Opens redis-cli on the current primary.", context => GetPrimary(topology.Resource, context.Services));
+    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
+        Add(builder, topology, "Opens redis-cli on the current primary.", () => GetPrimary(topology));
 
-    public static void Add(IResourceBuilder<IRedisNodeResource> node) => Add(node, "Opens redis-cli on this node.", _ => node.Resource);
+    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology) =>
+        Add(node, topology, "Opens redis-cli on this node.", () => node.Resource);
 
     /// <summary>Returns the terminal options that launch redis-cli against a node.</summary>
     /// <exception cref="DistributedApplicationException">Neither redis-cli nor valkey-cli is installed.</exception>
     internal static async Task<TerminalLaunchOptions> GetLaunchOptionsAsync(
-        IRedisNodeResource node, IServiceProvider services, CancellationToken cancellationToken)
+        RunningTopology topology, IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var (topology, plan) = (node.Topology, node.Topology.Plan!);
-        var containerId = services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(node.Name, out var state)
-            && topology.Settings.RaftNode != true
-                ? NodeCommands.GetProperty(state.Snapshot, "container.id")
-                : null;
+        var plan = topology.Plan;
+        var containerId = topology.Services.GetState(node.Name) is { } state && topology.Resource.Settings.RaftNode != true
+            ? NodeCommands.GetProperty(state, "container.id")
+            : null;
         string[] command = containerId is null
             ? [FindLocalClient()]
             : [Machine.ContainerRuntime.Command, "exec", "-it", "--env", PasswordVariable, containerId, Clients[0]];
@@ -41,14 +41,14 @@ internal static class ReplCommand
 
         // The -c option makes redis-cli follow redirects from cluster nodes and Raft followers.
         List<string> arguments = [.. command[1..], "-c", "-h", $"{plan.DirectAddress}", "-p", $"{port}"];
-        if (topology.Settings.Tls == true)
+        if (topology.Resource.Settings.Tls == true)
         {
-            var directory = containerId is null ? plan.WriteCaBundle(topology) : NodeConfiguration.ContainerConfigurationDirectory;
+            var directory = containerId is null ? plan.WriteCaBundle() : NodeConfiguration.ContainerConfigurationDirectory;
             arguments.AddRange(["--tls", "--cacert", $"{directory}/{TlsFiles.CaBundle}"]);
         }
 
         var options = new TerminalLaunchOptions { Title = $"redis-cli ({node.Name})", Executable = command[0], Arguments = arguments };
-        if (topology.PasswordParameter is { } password)
+        if (topology.Resource.PasswordParameter is { } password)
         {
             options.EnvironmentVariables[PasswordVariable] = await password.GetValueAsync(cancellationToken).ConfigureAwait(false) ?? "";
         }
@@ -57,14 +57,13 @@ internal static class ReplCommand
     }
 
     private static void Add(
-        IResourceBuilder<IResource> resource, string description, Func<ExecuteCommandContext, IRedisNodeResource> getNode)
+        IResourceBuilder<IResource> resource, RunningTopology topology, string description, Func<IRedisNodeResource> getNode)
     {
         async Task<ExecuteCommandResult> OpenAsync(ExecuteCommandContext context)
         {
             try
             {
-                var options = await GetLaunchOptionsAsync(getNode(context), context.Services, context.CancellationToken)
-                    .ConfigureAwait(false);
+                var options = await GetLaunchOptionsAsync(topology, getNode(), context.CancellationToken).ConfigureAwait(false);
                 var terminal = context.Services.GetRequiredService<TerminalService>().CreateTerminal(options);
                 terminal.Start();
                 terminal.Show();
@@ -76,19 +75,22 @@ internal static class ReplCommand
             }
         }
 
-        resource.AddCommand(Name, "REPL", OpenAsync, new CommandOptions
+        if (topology.Resource.Settings.HasRepl)
         {
-            Description = description,
-            IconName = "WindowConsole",
-            UpdateState = NodeCommands.WhenRunning,
-        });
+            resource.AddCommand(Name, "REPL", OpenAsync, new CommandOptions
+            {
+                Description = description,
+                IconName = "WindowConsole",
+                UpdateState = NodeCommands.WhenRunning,
+            });
+        }
     }
 
-    private static IRedisNodeResource GetPrimary(RedisTopologyResource topology, IServiceProvider services)
+    private static IRedisNodeResource GetPrimary(RunningTopology topology)
     {
-        var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
+        var controller = topology.Controller;
         var primaries = (controller.Description?.Masters ?? []).Select(controller.GetName);
-        return topology.Members.FirstOrDefault(node => primaries.Contains(node.Name, StringComparer.Ordinal))
+        return topology.Plan.Members.FirstOrDefault(node => primaries.Contains(node.Name, StringComparer.Ordinal))
             ?? throw new DistributedApplicationException($"{topology.Name} has no primary right now. Open the REPL on one of its nodes.");
     }
 

@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Commands;
@@ -11,7 +12,7 @@ internal sealed class ReplicationTable() : NodeTable("show-replication", "Show r
 
     public static ReplicationTable Instance { get; } = new();
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Members;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) => RedisCommand.Create("INFO", "replication");
 

@@ -1,5 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -8,12 +7,12 @@ internal static class ShowCommand
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
 
-    public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RedisTopologyResource topology)
+    public static async Task<ExecuteCommandResult> ExecuteAsync(ExecuteCommandContext context, RunningTopology topology)
     {
-        var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        var table = topology.NodeTable;
-        var query = table.GetQuery(topology);
-        var replies = await Task.WhenAll(table.GetNodes(topology).Select(node =>
+        var controller = topology.Controller;
+        var table = topology.Resource.NodeTable;
+        var query = table.GetQuery(topology.Resource);
+        var replies = await Task.WhenAll(table.GetNodes(topology.Plan).Select(node =>
             controller.QueryAsync(node.Name, query, NodeTimeout, context.CancellationToken))).ConfigureAwait(false);
         return CommandResults.Success(
             $"Node status for {topology.Name}",

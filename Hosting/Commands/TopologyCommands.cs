@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisLib;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Commands;
 
@@ -20,57 +20,58 @@ internal static class TopologyCommands
     public const string StartAll = "start-all";
     public const string RestartAll = "restart-all";
 
-    public static void Add(IResourceBuilder<RedisTopologyResource> topology)
+    /// <summary>Adds all commands of a topology and its nodes.</summary>
+    public static void Add(IDistributedApplicationBuilder application, RunningTopology topology)
     {
-        if (topology.Resource.Shape.HasReplicas)
+        var builder = application.CreateResourceBuilder(topology.Resource);
+        if (topology.Plan.Shape.HasReplicas)
         {
-            AddFailOver(topology);
+            AddFailOver(builder, topology);
         }
 
-        topology.Resource.AddCommands(topology);
-        topology.AddCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology.Resource), new CommandOptions
+        topology.Resource.AddCommands(builder, topology);
+        builder.AddCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology), new CommandOptions
         {
             Description = $"Writes {FillCommand.Count:N0} test keys and shows how many were stored on each master.",
             IconName = "DatabaseArrowUp",
             UpdateState = WhenServing,
         });
-        topology.AddCommand(
+        builder.AddCommand(
             topology.Resource.NodeTable.Name,
             topology.Resource.NodeTable.DisplayName,
-            context => ShowCommand.ExecuteAsync(context, topology.Resource),
+            context => ShowCommand.ExecuteAsync(context, topology),
             new CommandOptions
             {
                 Description = "Queries each node and shows its status.",
                 IconName = "TextBulletListSquare",
                 UpdateState = WhenRunning,
             });
-        AddLifecycle(topology);
-    }
-
-    /// <summary>Updates the commands that depend on the number of nodes, which is final only when the application starts.</summary>
-    public static void AddForSpares(IResourceBuilder<RedisTopologyResource> topology)
-    {
-        if (topology.Resource.Shape != topology.Resource.DeclaredShape && topology.Resource.Shape.HasReplicas)
+        AddLifecycle(builder, topology);
+        ReplCommand.AddToTopology(builder, topology);
+        LifecycleCommands.AddStandardCommands(builder, topology);
+        FaultCommands.AddToTopology(builder, topology);
+        ResizeCommands.AddToTopology(builder, topology);
+        foreach (var node in topology.Plan.Nodes.Select(application.CreateResourceBuilder))
         {
-            AddFailOver(topology);
-            topology.Resource.AddCommands(topology);
+            NodeCommands.Add(node, topology);
+            FaultCommands.AddToNode(node, topology);
+            ReplCommand.AddToNode(node, topology);
         }
     }
 
     /// <summary>
     /// Fails over to the specified node, or to an automatically selected node if none is specified, and reports the old and new master.
     /// </summary>
-    public static async Task<ExecuteCommandResult> FailOverAsync(
-        ExecuteCommandContext context, RedisTopologyResource topology, string? node)
+    public static async Task<ExecuteCommandResult> FailOverAsync(ExecuteCommandContext context, RunningTopology topology, string? node)
     {
-        var controller = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name);
+        var controller = topology.Controller;
         var start = Stopwatch.GetTimestamp();
         try
         {
             var result = await controller.FailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
-            var roleName = topology.RoleNames.Master;
+            var roleName = topology.Resource.RoleNames.Master;
             var loss = result.MayHaveLostWrites
                 ? $"Any writes that {before} acknowledged but hadn't replicated to {now} before it stopped were lost"
                 : "No writes were lost";
@@ -89,32 +90,32 @@ internal static class TopologyCommands
         }
     }
 
-    private static void AddFailOver(IResourceBuilder<RedisTopologyResource> topology)
+    private static void AddFailOver(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
         var command = topology.Resource.Failover;
-        topology.AddCommand(
-            command.Name, command.DisplayName, context => FailOverAsync(context, topology.Resource, node: null), new CommandOptions
+        builder.AddCommand(
+            command.Name, command.DisplayName, context => FailOverAsync(context, topology, node: null), new CommandOptions
             {
                 Description = command.GetDescription(topology.Resource.RoleNames),
                 IconName = "ArrowSwap",
                 IsHighlighted = true,
                 UpdateState = command.RequiresMaster ? WhenServing : WhenRunning,
             });
-        topology.AddAlias(FailoverCommand.Default.Name, command.Name);
+        builder.AddAlias(FailoverCommand.Default.Name, command.Name);
     }
 
-    private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> topology)
+    private static void AddLifecycle(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
-        topology.AddCommand(
-            StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology.Resource), new CommandOptions
+        builder.AddCommand(
+            StopAll, "Stop all nodes", context => LifecycleCommands.StopAllAsync(context, topology), new CommandOptions
             {
                 Description = "Stops every node of the topology.",
-                ConfirmationMessage = $"Stop every node of {topology.Resource.Name}? It will be unavailable until you start it again.",
+                ConfirmationMessage = $"Stop every node of {topology.Name}? It will be unavailable until you start it again.",
                 IconName = "Stop",
                 UpdateState = WhenRunning,
             });
-        topology.AddCommand(
-            StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology.Resource), new CommandOptions
+        builder.AddCommand(
+            StartAll, "Start all nodes", context => LifecycleCommands.StartAllAsync(context, topology), new CommandOptions
             {
                 Description = "Starts the nodes that are not running and waits until the topology is healthy.",
                 IconName = "Play",
@@ -122,11 +123,11 @@ internal static class TopologyCommands
                     ? ResourceCommandState.Disabled
                     : ResourceCommandState.Enabled,
             });
-        topology.AddCommand(
-            RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology.Resource), new CommandOptions
+        builder.AddCommand(
+            RestartAll, "Restart all nodes", context => LifecycleCommands.RestartAllAsync(context, topology), new CommandOptions
             {
                 Description = "Stops every node, starts them again, and waits until the topology is healthy.",
-                ConfirmationMessage = $"Restart every node of {topology.Resource.Name}? It will be unavailable during the restart.",
+                ConfirmationMessage = $"Restart every node of {topology.Name}? It will be unavailable during the restart.",
                 IconName = "ArrowCounterclockwise",
                 UpdateState = WhenRunning,
             });

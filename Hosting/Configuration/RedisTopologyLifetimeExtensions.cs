@@ -50,12 +50,5 @@ public static class RedisTopologyLifetimeExtensions
     }
 
     private static IResourceBuilder<T> With<T>(IResourceBuilder<T> builder, IResourceAnnotation lifetime)
-        where T : RedisTopologyResource
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        builder.Resource.Handle?.ApplyChanges();
-        builder.Resource.Annotations.Add(lifetime);
-        builder.Resource.NodesInModel?.Reset();
-        return builder;
-    }
+        where T : RedisTopologyResource => RedisTopologySettingsExtensions.Change(builder, _ => builder.Resource.Annotations.Add(lifetime));
 }

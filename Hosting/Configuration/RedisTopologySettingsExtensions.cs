@@ -23,7 +23,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Resource.Handle?.ApplyChanges();
+        builder.Resource.Handle?.CopySettings();
         builder.Resource.PasswordParameter = password?.Resource;
         return builder;
     }
@@ -256,11 +256,7 @@ public static class RedisTopologySettingsExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return ChangeStorage(builder, settings =>
-        {
-            settings.DataDirectory = Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory);
-            settings.UseDataVolumes = false;
-        });
+        return ChangeStorage(builder, settings => settings.UseDirectory(builder.ApplicationBuilder.AppHostDirectory, path));
     }
 
     /// <summary>Persists the data in a directory on the host. This method is equivalent to <see cref="WithDataDirectory"/>.</summary>
@@ -274,7 +270,8 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithDataBindMount<T>(this IResourceBuilder<T> builder, string source, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
-        ThrowIfReadOnly(builder, isReadOnly, nameof(WithDataBindMount));
+        ArgumentNullException.ThrowIfNull(builder);
+        ThrowIfReadOnly(builder.Resource, isReadOnly, nameof(WithDataBindMount));
         return builder.WithDataDirectory(source);
     }
 
@@ -291,7 +288,8 @@ public static class RedisTopologySettingsExtensions
     public static IResourceBuilder<T> WithDataVolume<T>(this IResourceBuilder<T> builder, string? name, bool isReadOnly = false)
         where T : RedisTopologyResource
     {
-        ThrowIfReadOnly(builder, isReadOnly, nameof(WithDataVolume));
+        ArgumentNullException.ThrowIfNull(builder);
+        ThrowIfReadOnly(builder.Resource, isReadOnly, nameof(WithDataVolume));
         return Change(builder.WithDataVolume(), settings => settings.VolumeName = name);
     }
 
@@ -361,14 +359,12 @@ public static class RedisTopologySettingsExtensions
         });
     }
 
-    private static void ThrowIfReadOnly<T>(IResourceBuilder<T> builder, bool isReadOnly, string method)
-        where T : RedisTopologyResource
+    internal static void ThrowIfReadOnly(RedisTopologyResource topology, bool isReadOnly, string method)
     {
-        ArgumentNullException.ThrowIfNull(builder);
         if (isReadOnly)
         {
             throw new DistributedApplicationException(
-                $"{builder.Resource.Name}: {method} can't be read-only because the nodes must write their roles and data. "
+                $"{topology.Name}: {method} can't be read-only because the nodes must write their roles and data. "
                 + "Remove the isReadOnly argument.");
         }
     }
@@ -377,7 +373,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         Change(builder, change);
-        builder.Resource.Handle?.OnStorageConfigured();
+        builder.Resource.Settings.HasOwnStorage = true;
         return builder;
     }
 
@@ -385,7 +381,7 @@ public static class RedisTopologySettingsExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Resource.Handle?.ApplyChanges();
+        builder.Resource.Handle?.CopySettings();
         change(builder.Resource.Settings);
         builder.Resource.NodesInModel?.Reset();
         return builder;

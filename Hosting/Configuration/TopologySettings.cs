@@ -70,6 +70,9 @@ internal sealed class TopologySettings
     /// <summary>Gets or sets a value indicating whether the nodes run behind the relay that injects network faults.</summary>
     public bool FaultInjection { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the topology and its nodes have the <c>repl</c> command.</summary>
+    public bool HasRepl { get; set; }
+
     /// <summary>Gets or sets the number of spare nodes, or null for the number that the topology was added with.</summary>
     public int? SpareNodes { get; set; }
 
@@ -88,6 +91,11 @@ internal sealed class TopologySettings
     /// <see cref="DataDirectory"/> regardless.
     /// </summary>
     public bool UseDataVolumes { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value indicating whether the storage was configured on the topology itself, rather than copied from <c>AddRedis</c>.
+    /// </summary>
+    public bool HasOwnStorage { get; set; }
 
     /// <summary>Gets or sets the prefix of the data volume names, or null to generate the names.</summary>
     public string? VolumeName { get; set; }
@@ -150,6 +158,10 @@ internal sealed class TopologySettings
     /// </summary>
     public void UseDefaultStorage(string appHostDirectory, string topology) =>
         (DataDirectory, UseDataVolumes) = (Path.Combine(appHostDirectory, ".aspire", "redis", topology), true);
+
+    /// <summary>Stores the data in a directory. A relative path starts from the AppHost's directory.</summary>
+    public void UseDirectory(string appHostDirectory, string path) =>
+        (DataDirectory, UseDataVolumes) = (Path.GetFullPath(path, appHostDirectory), false);
 
     /// <summary>
     /// Increases the failure detection timeouts for nodes on separate machines, so that a brief network delay doesn't trigger a failover.

@@ -93,19 +93,19 @@ internal static partial class NodeStatus
 
     /// <summary>Returns a one-line summary of the topology, such as <c>3 of 3 up, master sentinel-2</c>.</summary>
     public static string GetSummary(
-        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
+        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names, bool isRetired)
     {
         var up = description.Nodes.Count(node => node.Role != NodeRole.Unknown);
-        return $"{up} of {description.Nodes.Count} up, {FormatMasters(topology, description, names)}"
+        return $"{up} of {description.Nodes.Count} up, {FormatMasters(topology, description, names, isRetired)}"
             + topology.GetSummarySuffix(description);
     }
 
     /// <summary>Returns text that lists the current masters, such as <c>master sentinel-2</c>.</summary>
     public static string FormatMasters(
-        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
-        description.Masters.Select(master => GetName(master, names)).ToArray() switch
+        RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names, bool isRetired)
+        => description.Masters.Select(master => GetName(master, names)).ToArray() switch
         {
-            [] when topology.IsRetired => "retired by a migration",
+            [] when isRetired => "retired by a migration",
             [] => $"no {topology.RoleNames.Master}",
             [var only] => $"{topology.RoleNames.Master} {only}",
             var several => $"{topology.RoleNames.Master}s {string.Join(", ", several)}",

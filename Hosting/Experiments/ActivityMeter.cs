@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 using RedisLib;
 using RedisLib.Resp;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Experiments;
 
 /// <summary>Measures the reads and writes that clients send to the nodes of a topology.</summary>
-internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyController controller)
+internal sealed class ActivityMeter(TopologyPlan plan, TopologyController controller)
 {
     /// <summary>The timeout for a query to a node. It allows for a busy machine.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
@@ -16,7 +17,7 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
 
     private readonly ConcurrentDictionary<string, CommandShape> _shapes = new(StringComparer.Ordinal);
 
-    private string[] DataNodes => [.. resource.Members.Where(node => !node.IsSentinel).Select(node => node.Name)];
+    private string[] DataNodes => [.. plan.DataMembers];
 
     /// <summary>Reads the counters of the specified nodes. Nodes that don't reply are omitted.</summary>
     public async Task<IReadOnlyDictionary<string, NodeActivity>> SampleAsync(IEnumerable<string> nodes, CancellationToken cancellationToken)
@@ -84,7 +85,7 @@ internal sealed class ActivityMeter(RedisTopologyResource resource, TopologyCont
         async Task StartAsync(string node, NodeMonitor monitor)
         {
             var options = await controller.GetConnectionOptionsAsync(node, QueryTimeout, cancellationToken).ConfigureAwait(false);
-            await monitor.StartAsync(options, resource.Plan?.Tls?.Server, cancellationToken).ConfigureAwait(false);
+            await monitor.StartAsync(options, plan.Tls?.Server, cancellationToken).ConfigureAwait(false);
         }
     }
 

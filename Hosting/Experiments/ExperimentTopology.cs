@@ -1,29 +1,29 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Experiments;
 
 /// <summary>Provides the queries and commands that faults and checks need from a running topology.</summary>
-internal sealed class ExperimentTopology(IServiceProvider services, RedisTopologyResource resource)
+internal sealed class ExperimentTopology(RunningTopology topology)
 {
     /// <summary>The interval between polls, which is the resolution of the role changes in a timeline.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    public RedisTopologyResource Resource => resource;
+    public RedisTopologyResource Resource => topology.Resource;
 
-    public string Name => resource.Name;
+    public string Name => topology.Name;
 
-    public TopologyController Controller { get; } = services.GetRequiredKeyedService<TopologyController>(resource.Name);
+    public TopologyController Controller => topology.Controller;
 
-    public ActivityMeter Activity => field ??= new(resource, Controller);
+    public ActivityMeter Activity => field ??= new(topology.Plan, Controller);
 
-    public TimeProvider Time { get; } = services.GetService<TimeProvider>() ?? TimeProvider.System;
+    public TimeProvider Time => topology.Services.Time;
 
     /// <summary>Throws if a fault names an unknown node, or needs the relay and the topology has none.</summary>
     public void Validate(FaultDefinition fault)
     {
-        string[] names = [.. resource.Nodes.Select(node => node.Name)];
+        string[] names = [.. topology.Plan.Nodes.Select(node => node.Name)];
         if (fault.Nodes.Except(names).FirstOrDefault() is { } unknown)
         {
             throw new DistributedApplicationException($"{Name} has no node '{unknown}'. Its nodes are {string.Join(", ", names)}.");
@@ -81,8 +81,8 @@ internal sealed class ExperimentTopology(IServiceProvider services, RedisTopolog
     /// <summary>Runs a resource command on a node. It can't be canceled, so that the node's state is always known afterward.</summary>
     public async Task ExecuteAsync(string node, string command)
     {
-        var result = await services.GetRequiredService<ResourceCommandService>()
-            .ExecuteCommandAsync(resource.Nodes.First(one => one.Name == node), command, CancellationToken.None).ConfigureAwait(false);
+        var result = await topology.Services.Commands
+            .ExecuteCommandAsync(topology.Plan.Nodes.First(one => one.Name == node), command, CancellationToken.None).ConfigureAwait(false);
         if (!result.Success)
         {
             throw new DistributedApplicationException($"The command {command} failed on {node}: {result.Message}");
@@ -90,6 +90,5 @@ internal sealed class ExperimentTopology(IServiceProvider services, RedisTopolog
     }
 
     /// <summary>Returns the current state of a node's resource, or null if it has none yet.</summary>
-    public CustomResourceSnapshot? GetState(string node) =>
-        services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(node, out var state) ? state.Snapshot : null;
+    public CustomResourceSnapshot? GetState(string node) => topology.Services.GetState(node);
 }

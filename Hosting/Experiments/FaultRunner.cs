@@ -1,5 +1,7 @@
 using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Experiments;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies;
 
@@ -7,7 +9,7 @@ namespace RedisTopologies;
 /// <remarks>In a test, use the corresponding methods of <c>TestTopology</c> in the RedisTopologies.Testing package.</remarks>
 public sealed class FaultRunner
 {
-    private readonly ExperimentTopology _topology;
+    private readonly Lazy<ExperimentTopology> _topology;
 
     /// <summary>Initializes a new instance of the <see cref="FaultRunner"/> class.</summary>
     /// <param name="services">The services of the running application.</param>
@@ -16,12 +18,19 @@ public sealed class FaultRunner
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(topology);
-        _topology = new ExperimentTopology(services, topology);
+
+        // A runner can be created before the application starts.
+        var topologies = services.GetRequiredService<RunningTopologies>();
+        _topology = new(() => new ExperimentTopology(topologies[topology.Name]), LazyThreadSafetyMode.PublicationOnly);
     }
+
+    internal FaultRunner(RunningTopology topology) => _topology = new(new ExperimentTopology(topology));
 
     /// <summary>Gets the names of the nodes that still acted as masters in the latest poll, although they had been replaced.</summary>
     public IReadOnlyList<string> DeposedMasters =>
-        _topology.Controller.Description is { } description ? _topology.GetDeposedPrimaries(description) : [];
+        Topology.Controller.Description is { } description ? Topology.GetDeposedPrimaries(description) : [];
+
+    private ExperimentTopology Topology => _topology.Value;
 
     /// <summary>
     /// Makes a node a replica if it is a deposed master in a topology without automatic failover. This discards the writes that only that
@@ -33,11 +42,11 @@ public sealed class FaultRunner
     public async Task DemoteIfDeposedAsync(string node, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        if (_topology.Resource.NeedsOperator
-            && await _topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false) is { Masters.Count: > 0 } description
-            && _topology.GetDeposedPrimaries(description).Contains(node))
+        if (Topology.Resource.NeedsOperator
+            && await Topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false) is { Masters.Count: > 0 } description
+            && Topology.GetDeposedPrimaries(description).Contains(node))
         {
-            await _topology.Controller.DemoteAsync(node, cancellationToken).ConfigureAwait(false);
+            await Topology.Controller.DemoteAsync(node, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -50,7 +59,7 @@ public sealed class FaultRunner
         ArgumentNullException.ThrowIfNull(fault);
 
         // This method must not be async, because the watcher has to attach itself to the caller's execution context.
-        return FaultScope.StartAsync(_topology, fault, new ExceptionWatcher(), cancellationToken);
+        return FaultScope.StartAsync(Topology, fault, new ExceptionWatcher(), cancellationToken);
     }
 
     /// <summary>
@@ -87,7 +96,7 @@ public sealed class FaultRunner
             (first, second) => first.SequenceEqual(second),
             GetFirstId,
             CompareIds);
-        var (report, before, after) = await new WriteCheck<int[]>(_topology, fault, write, ids, options ?? new())
+        var (report, before, after) = await new WriteCheck<int[]>(Topology, fault, write, ids, options ?? new())
             .RunAsync(cancellationToken).ConfigureAwait(false);
         return WriteLedger.Reconcile(report, before, after);
     }
@@ -113,7 +122,7 @@ public sealed class FaultRunner
         ArgumentNullException.ThrowIfNull(increment);
         ArgumentNullException.ThrowIfNull(readBack);
         var counter = new CheckedData<long>(readBack, (first, second) => first == second, _ => 1, CompareCounter);
-        var (report, before, after) = await new WriteCheck<long>(_topology, fault, _ => increment(), counter, options ?? new())
+        var (report, before, after) = await new WriteCheck<long>(Topology, fault, _ => increment(), counter, options ?? new())
             .RunAsync(cancellationToken).ConfigureAwait(false);
         return new CounterReport(report, before, after);
     }

@@ -1,10 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Faults;
 
 /// <summary>Injects and heals the network faults of one topology. Commands, the live page and the test kit all use this class.</summary>
-/// <param name="topology">The topology.</param>
+/// <param name="plan">The plan of the topology.</param>
 /// <param name="relay">The topology's fault relay, or null if it has none.</param>
 /// <param name="repairs">The switch that keeps the watcher from repairing the topology during a fault.</param>
 /// <param name="verify">Throws if a fault would miss a link that it should affect.</param>
@@ -12,7 +13,7 @@ namespace RedisTopologies.Hosting.Faults;
 /// <param name="logger">The topology's logger.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and a fault can end during shutdown.")]
 internal sealed class FaultInjector(
-    RedisTopologyResource topology,
+    TopologyPlan plan,
     FaultRelay? relay,
     RepairSuspension repairs,
     Func<NetworkFault, CancellationToken, Task> verify,
@@ -30,7 +31,7 @@ internal sealed class FaultInjector(
     public IReadOnlyList<ActiveFault> Active => _active;
 
     /// <summary>Gets a message that explains why network faults can't be injected into this topology, or null if they can.</summary>
-    public string? UnavailableReason => topology.Plan!.Faults.UnavailableReason;
+    public string? UnavailableReason => plan.Faults.UnavailableReason;
 
     /// <inheritdoc cref="FaultRelay.QueuedBytes"/>
     public long QueuedBytes => relay?.QueuedBytes ?? 0;
@@ -58,7 +59,7 @@ internal sealed class FaultInjector(
                 await available.IdentifyCallersAsync(cancellationToken).ConfigureAwait(false);
                 await verify(fault, cancellationToken).ConfigureAwait(false);
                 _active = [.. _active, injected];
-                HostingLog.FaultInjected(logger, topology.Name, fault.Description);
+                HostingLog.FaultInjected(logger, plan.Name, fault.Description);
             },
             cancellationToken).ConfigureAwait(false);
         return injected;
@@ -90,18 +91,18 @@ internal sealed class FaultInjector(
 
     private FaultRelay GetRelay(IReadOnlyList<string> nodes)
     {
-        var names = topology.Nodes.Select(node => node.Name).ToArray();
+        var names = plan.Nodes.Select(node => node.Name).ToArray();
         return relay is null ? throw new DistributedApplicationException(UnavailableReason!)
             : nodes.Except(names).FirstOrDefault() is { } unknown
                 ? throw new DistributedApplicationException(
-                    $"{topology.Name} has no node '{unknown}'. Its nodes are {string.Join(", ", names)}.")
+                    $"{plan.Name} has no node '{unknown}'. Its nodes are {string.Join(", ", names)}.")
                 : relay;
     }
 
     private string? Validate(NetworkFault fault) => fault.Error
-        ?? (_active.Count >= MaxFaults ? $"{topology.Name} already has {MaxFaults} active faults. Heal some of them first."
-            : fault is NetworkFault.Partition && topology.Members.All(node => fault.Nodes.Contains(node.Name))
-                ? $"The partition would have no effect, because {topology.Name} has no node on the other side."
+        ?? (_active.Count >= MaxFaults ? $"{plan.Name} already has {MaxFaults} active faults. Heal some of them first."
+            : fault is NetworkFault.Partition && plan.Members.All(node => fault.Nodes.Contains(node.Name))
+                ? $"The partition would have no effect, because {plan.Name} has no node on the other side."
             : null);
 
     private async Task<IReadOnlyList<ActiveFault>> EndAsync(Func<ActiveFault, bool> shouldEnd)
@@ -112,7 +113,7 @@ internal sealed class FaultInjector(
             {
                 ended = [.. _active.Where(shouldEnd)];
                 _active = [.. _active.Except(ended)];
-                Array.ForEach(ended, active => HostingLog.FaultEnded(logger, topology.Name, active.Fault.Description));
+                Array.ForEach(ended, active => HostingLog.FaultEnded(logger, plan.Name, active.Fault.Description));
                 return Task.CompletedTask;
             },
             CancellationToken.None).ConfigureAwait(false);

@@ -3,20 +3,21 @@ using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Faults.Callers;
 using RedisTopologies.Hosting.Forwarding;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Faults;
 
 /// <summary>Listens on the announced ports of a topology's nodes, forwards connections to the nodes, and applies faults to them.</summary>
-internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotificationService notifications, TimeProvider time)
+internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService notifications, TimeProvider time)
     : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly ProcessLookup? _processes = topology.Plan!.Decision.IsContainer ? null : ProcessLookup.Create(topology, notifications);
+    private readonly ProcessLookup? _processes = plan.Decision.IsContainer ? null : ProcessLookup.Create(plan, notifications);
     private readonly Dictionary<IResource, ForwarderTunnel> _tunnels = [];
     private readonly HashSet<FaultConnection> _connections = [];
-    private readonly Lazy<TlsTerminator> _tls = new(() => new TlsTerminator(topology.Plan!.Tls!.Server));
+    private readonly Lazy<TlsTerminator> _tls = new(() => new TlsTerminator(plan.Tls!.Server));
     private ILookup<IResource, AnnouncedPort>? _ports;
     private IReadOnlyList<ActiveFault> _faults = [];
 
@@ -33,12 +34,11 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     public void Start(
         Func<IRedisNodeResource, NodeAddress> getAnnounced, Func<IRedisNodeResource, NodeAddress> getDirect, CancellationToken stopping)
     {
-        var plan = topology.Plan!;
         IPAddress[] addresses = plan.IsOnLoopback ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
             : plan.Decision.IsContainer ? [AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress)]
             : [plan.AnnounceAddress, IPAddress.Loopback];
         var ports = (
-            from node in topology.Nodes
+            from node in plan.Nodes
             let announced = getAnnounced(node)
             let direct = getDirect(node)
             from pair in announced.Ports.Zip(direct.Ports)
@@ -50,7 +50,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
                 IsTls = pair.First == announced.Port && plan.Tls is not null,
             }).ToLookup(IResource (port) => port.Node);
         _ports = ports;
-        foreach (var node in topology.Nodes.Where(node => plan.Faults.Tunnels.ContainsKey(node.Name)))
+        foreach (var node in plan.Nodes.Where(node => plan.Faults.Tunnels.ContainsKey(node.Name)))
         {
             _tunnels[node] = new(plan.Faults.Tunnels[node.Name], (caller, port) => ServeTunnelAsync(caller, port, node), time, stopping);
         }
@@ -78,7 +78,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
         catch (IOException failure)
         {
             throw new DistributedApplicationException(
-                $"Network faults aren't available for {topology.Name} because the relay can't tell which node opened a connection: "
+                $"Network faults aren't available for {plan.Name} because the relay can't tell which node opened a connection: "
                 + failure.Message,
                 failure);
         }
@@ -207,7 +207,7 @@ internal sealed class FaultRelay(RedisTopologyResource topology, ResourceNotific
     private async Task<Link> IdentifyAsync(RelayConnection connection, AnnouncedPort port, IRedisNodeResource? owner)
     {
         var caller = _processes is null ? owner : await _processes.FindNodeAsync(connection.Remote, connection.Local).ConfigureAwait(false);
-        var canReplicate = caller is { IsSentinel: false } && !port.Node.IsSentinel && port.IsBus == topology.ReplicatesOverBus;
+        var canReplicate = caller is { IsSentinel: false } && !port.Node.IsSentinel && port.IsBus == plan.Resource.ReplicatesOverBus;
         return new Link(caller?.Name, port.Node.Name, canReplicate);
     }
 }

@@ -28,6 +28,6 @@ public static class RedisTopologyFaultExtensions
     {
         ArgumentNullException.ThrowIfNull(node);
         var endpoint = node.GetEndpoint(RedisTopologyResource.EndpointName);
-        return new(endpoint.Host, node.Topology.Plan?.Faults.DirectPorts.GetValueOrDefault(node.Name)?.Port ?? endpoint.Port);
+        return new(endpoint.Host, node.Topology.NodesInModel?.Plan?.Faults.DirectPorts.GetValueOrDefault(node.Name)?.Port ?? endpoint.Port);
     }
 }

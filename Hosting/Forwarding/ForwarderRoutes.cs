@@ -13,27 +13,25 @@ internal sealed record Route(IPAddress Address, int Port, string? Host);
 internal sealed record ForwarderRoutes(IReadOnlyList<Route> Routes, TunnelAddress? Tunnel = null)
 {
     /// <summary>Returns the routes of a node: to the fault relay if it has a tunnel, or else directly to its peers.</summary>
-    public static ForwarderRoutes ForNode(IRedisNodeResource node)
+    public static ForwarderRoutes ForNode(TopologyPlan plan, IRedisNodeResource node)
     {
-        var plan = node.Topology.Plan!;
         var tunnel = plan.Faults.Tunnels.GetValueOrDefault(node.Name);
         var routes =
-            from peer in node.Topology.Nodes
+            from peer in plan.Nodes
             where tunnel is not null || peer != node
-            from port in AnnouncedEndpoints.GetPorts(peer).Values
+            from port in plan.GetAnnouncedPorts(peer).Values
             select new Route(plan.AnnounceAddress, port, tunnel is null ? Absolute(plan.GetNodeHost(peer.Name)) : null);
         return new([.. routes], tunnel);
     }
 
     /// <summary>Returns the routes of a client: directly to a node's container if possible, or else through the gateway.</summary>
-    public static ForwarderRoutes ForClient(IEnumerable<RedisTopologyResource> topologies) => new(
+    public static ForwarderRoutes ForClient(IEnumerable<TopologyPlan> topologies) => new(
     [
-        .. from topology in topologies
-           let plan = topology.Plan!
+        .. from plan in topologies
            let isDirect = plan is { HasForwarder: true, Faults.HasRelay: false }
            where plan.IsIPv4
-           from node in topology.Nodes
-           from port in AnnouncedEndpoints.GetClientPorts(node)
+           from node in plan.Nodes
+           from port in plan.GetClientPorts(node)
            select new Route(plan.AnnounceAddress, port, Absolute(isDirect ? plan.GetNodeHost(node.Name) : plan.GatewayHost)),
     ]);
 

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using RedisLib;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Relay;
 
 namespace RedisTopologies.Hosting.Forwarding;
@@ -12,24 +9,18 @@ namespace RedisTopologies.Hosting.Forwarding;
 /// A container receives the gateway's host name in its connection string. The nodes then redirect it to the loopback address, where its
 /// own forwarder listens. The gateway holds each connection until that forwarder is running, so that a redirection succeeds.
 /// </remarks>
-internal sealed class Gateway(
-    DistributedApplicationModel model,
-    DistributedApplicationExecutionContext execution,
-    ResourceNotificationService notifications,
-    ResourceCommandService commands,
-    ResourceLoggerService loggers,
-    ILoggerFactory loggerFactory,
-    IHostApplicationLifetime lifetime) : IDisposable
+internal sealed class Gateway(AppHostServices services) : IDisposable
 {
     /// <summary>The longest time that a connection waits for the forwarders. It is below the connect timeout of common clients.</summary>
     private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(4);
 
+    private readonly ResourceNotificationService _notifications = services.Notifications;
     private readonly ConcurrentDictionary<IResource, ClientContainer> _clients = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _starting = new(1, 1);
     private Dictionary<int, string>? _destinations;
 
-    private GatewayResource? Resource => model.Resources.OfType<GatewayResource>().FirstOrDefault();
+    private GatewayResource? Resource => services.Model.Resources.OfType<GatewayResource>().FirstOrDefault();
 
     /// <summary>
     /// Returns the forwarder's files for a container that is about to be created, after starting the gateway. Returns no files if the
@@ -43,7 +34,8 @@ internal sealed class Gateway(
             DiscoveryMode = ResourceDependencyDiscoveryMode.DirectOnly,
             CacheAnnotationCallbackResults = true,
         };
-        var dependencies = await container.GetResourceDependenciesAsync(execution, options, cancellationToken).ConfigureAwait(false);
+        var dependencies = await container.GetResourceDependenciesAsync(services.Execution, options, cancellationToken)
+            .ConfigureAwait(false);
 
         // Compare names, because a reference can point to a placeholder resource that has the topology's or node's name.
         var names = dependencies.Concat(container.Annotations.OfType<ResourceRelationshipAnnotation>().Select(one => one.Resource))
@@ -57,7 +49,7 @@ internal sealed class Gateway(
         }
 
         await StartAsync(cancellationToken).ConfigureAwait(false);
-        var logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(container));
+        var logger = services.CreateLogger(container);
         var routes = ForwarderRoutes.ForClient(used);
         if (await ClientContainer.FindObstacleAsync(container, routes, cancellationToken).ConfigureAwait(false) is { } obstacle)
         {
@@ -65,7 +57,7 @@ internal sealed class Gateway(
             return [];
         }
 
-        _clients.GetOrAdd(container, _ => new ClientContainer(container, notifications, logger)).OnCreating();
+        _clients.GetOrAdd(container, _ => new ClientContainer(container, _notifications, logger)).OnCreating();
         return Forwarder.GetFiles(routes);
     }
 
@@ -112,17 +104,17 @@ internal sealed class Gateway(
     private async Task StartContainerAsync(GatewayResource gateway, CancellationToken cancellationToken)
     {
         // The start command has no effect until the orchestrator has reported the resource.
-        var before = await notifications.WaitForResourceAsync(gateway.Name, now => now.Snapshot.State is not null, cancellationToken)
+        var before = await _notifications.WaitForResourceAsync(gateway.Name, now => now.Snapshot.State is not null, cancellationToken)
             .ConfigureAwait(false);
         if (IsRunning(before))
         {
             return;
         }
 
-        var result = await commands.ExecuteCommandAsync(gateway, KnownResourceCommands.StartCommand, cancellationToken)
+        var result = await services.Commands.ExecuteCommandAsync(gateway, KnownResourceCommands.StartCommand, cancellationToken)
             .ConfigureAwait(false);
         if (!result.Success
-            || !IsRunning(await notifications.WaitForResourceAsync(gateway.Name, HasSettled, cancellationToken).ConfigureAwait(false)))
+            || !IsRunning(await _notifications.WaitForResourceAsync(gateway.Name, HasSettled, cancellationToken).ConfigureAwait(false)))
         {
             throw new DistributedApplicationException(
                 $"{gateway.Name}, which connects containers to the Redis topologies, failed to start. "
@@ -136,27 +128,27 @@ internal sealed class Gateway(
     {
         using var tunnel = new ForwarderTunnel(gateway.Tunnel, ServeAsync, TimeProvider.System, stopping);
         var wasRunning = false;
-        await foreach (var update in notifications.WatchAsync(stopping).ConfigureAwait(false))
+        await foreach (var update in _notifications.WatchAsync(stopping).ConfigureAwait(false))
         {
             if (update.Resource == gateway)
             {
                 tunnel.Follow(update.Snapshot);
                 wasRunning |= IsRunning(update);
-                if (wasRunning && HasExited(update) && !lifetime.ApplicationStopping.IsCancellationRequested)
+                if (wasRunning && HasExited(update) && !services.Lifetime.ApplicationStopping.IsCancellationRequested)
                 {
                     wasRunning = false;
-                    _ = RestartAsync(lifetime.ApplicationStopping);
+                    _ = RestartAsync(services.Lifetime.ApplicationStopping);
                 }
             }
 
-            _clients.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot, lifetime.ApplicationStopping);
+            _clients.GetValueOrDefault(update.Resource)?.Follow(update.Snapshot, services.Lifetime.ApplicationStopping);
         }
     }
 
     /// <summary>Starts the gateway after it has exited. It is hidden, so the user wouldn't see why the containers can't connect.</summary>
     private async Task RestartAsync(CancellationToken cancellationToken)
     {
-        var logger = loggerFactory.CreateLogger(HostingLog.Category);
+        var logger = services.Loggers.CreateLogger(HostingLog.Category);
         HostingLog.GatewayExited(logger, GatewayResource.ResourceName);
         try
         {

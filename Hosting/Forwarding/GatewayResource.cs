@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
@@ -9,7 +8,7 @@ namespace RedisTopologies.Hosting.Forwarding;
 
 /// <summary>A hidden container through which other containers reach the topologies' ports on the host's loopback address.</summary>
 /// <remarks>It runs only the forwarder, and it starts when a container first needs it. See <see cref="Gateway"/>.</remarks>
-internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topologies)
+internal sealed class GatewayResource(IReadOnlyList<TopologyPlan> topologies)
     : ContainerResource(ResourceName, Forwarder.Executable)
 {
     public const string ResourceName = "redis-topologies-gateway";
@@ -23,7 +22,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
     private static readonly TimeSpan ImportTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the topologies that announce a loopback address.</summary>
-    public IReadOnlyList<RedisTopologyResource> Topologies { get; } = [.. topologies.Where(topology => topology.Plan!.IsOnLoopback)];
+    public IReadOnlyList<TopologyPlan> Topologies { get; } = [.. topologies.Where(topology => topology.IsOnLoopback)];
 
     /// <summary>Gets the servers outside the topologies that containers must also reach, such as the source of a migration.</summary>
     public required IReadOnlyList<IResourceWithEndpoints> OtherServers { get; init; }
@@ -31,7 +30,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
     public TunnelAddress Tunnel { get; } = new(FreePorts.Take(1)[0]);
 
     /// <summary>Adds the gateway to the application model, and connects the containers that turn out to use a topology.</summary>
-    public void AddTo(IDistributedApplicationBuilder builder, IEnumerable<IResource> containers)
+    public void AddTo(IDistributedApplicationBuilder builder, IEnumerable<IResource> containers, Gateway service)
     {
         var gateway = builder.AddResource(this)
             .WithImage(Image, Tag)
@@ -48,7 +47,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
             .WithHidden();
         foreach (var topology in topologies)
         {
-            gateway.WithContainerNetworkAlias(topology.Plan!.GatewayHost);
+            gateway.WithContainerNetworkAlias(topology.GatewayHost);
         }
 
         foreach (var container in containers)
@@ -56,8 +55,7 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
             container.Annotations.Add(new ContainerFileSystemCallbackAnnotation
             {
                 DestinationPath = Forwarder.Directory,
-                Callback = (context, cancellationToken) =>
-                    context.Services.GetRequiredService<Gateway>().ConnectAsync(container, cancellationToken),
+                Callback = (_, cancellationToken) => service.ConnectAsync(container, cancellationToken),
             });
         }
     }
@@ -68,12 +66,12 @@ internal sealed class GatewayResource(IReadOnlyList<RedisTopologyResource> topol
         var destinations = new Dictionary<int, string>();
         foreach (var topology in Topologies)
         {
-            foreach (var port in topology.Nodes.SelectMany(AnnouncedEndpoints.GetClientPorts))
+            foreach (var port in topology.Nodes.SelectMany(topology.GetClientPorts))
             {
-                destinations[port] = $"{topology.Plan!.AnnounceAddress}";
+                destinations[port] = $"{topology.AnnounceAddress}";
             }
 
-            if (topology.Plan!.RelayPort is { } relay)
+            if (topology.RelayPort is { } relay)
             {
                 destinations[relay] = $"{IPAddress.Loopback}";
             }

@@ -119,10 +119,10 @@ internal sealed class AnnotationTransfer(
             return;
         }
 
-        if (rule.Target == AnnotationTarget.ContainerNodes && !nodes.Runtime.Decision.IsContainer)
+        if (rule.Target == AnnotationTarget.ContainerNodes && nodes.PlanRuntime().Decision is { IsContainer: false } decision)
         {
             throw new DistributedApplicationException(
-                $"{redis.Name}: {rule.Methods} requires containers, but the nodes run as {nodes.Runtime.Decision.Reason}. "
+                $"{redis.Name}: {rule.Methods} requires containers, but the nodes run as {decision.Reason}. "
                 + "Remove the call, or use WithRuntime(RedisRuntime.Container) on the topology.");
         }
 

@@ -10,11 +10,11 @@ namespace RedisTopologies.Hosting.Handles;
 /// Copies the data of an <c>AddRedis</c> resource to the first node before the topology starts for the first time. The source is never
 /// modified. If the data can't be imported, the AppHost fails with an error that explains what to do.
 /// </summary>
-/// <param name="topology">The topology. Its nodes must already have been created.</param>
+/// <param name="plan">The plan of the topology.</param>
 /// <param name="source">The volume or directory of the <c>AddRedis</c> resource.</param>
 /// <param name="image">The image of the <c>AddRedis</c> resource, which is used to read its volume.</param>
 /// <param name="logger">The logger.</param>
-internal sealed class DataImport(RedisTopologyResource topology, DataMount source, ContainerImage image, ILogger logger)
+internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerImage image, ILogger logger)
 {
     /// <summary>The name of the file that records which source files were imported. Its first line contains the format version.</summary>
     private const string RecordFile = "imported-from-addredis";
@@ -24,9 +24,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private const string LegacyAof = "appendonly.aof";
     private const string AofDirectory = "appendonlydir";
 
-    private TopologyPlan Plan => topology.Plan!;
-
-    private string RecordPath => Path.Combine(Plan.Directory.Path, RecordFile);
+    private string RecordPath => Path.Combine(plan.Directory.Path, RecordFile);
 
     /// <summary>
     /// Gets a value indicating whether the source server ran with <c>--appendonly yes</c> and therefore loaded the AOF instead of the RDB
@@ -34,19 +32,19 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     /// </summary>
     private bool IsAofEnabled => GetSetting("appendonly") == "yes";
 
-    private string FirstNodeDirectory => Plan.Directory.GetNodePath(topology.DataNodes[0].Name);
+    private string FirstNodeDirectory => plan.Directory.GetNodePath(plan.DataNodes[0].Name);
 
     /// <summary>
     /// Gets the name of the first node's volume, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.
     /// </summary>
-    private string? FirstNodeVolume => topology.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
+    private string? FirstNodeVolume => plan.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
         .FirstOrDefault(mount => DataMount.IsData(mount) && mount.Type == ContainerMountType.Volume)?.Source;
 
     /// <summary>
     /// Gets the advice for starting without the source data. With a <c>RunAs...</c> method, moving the call would also remove the storage
     /// from the published server.
     /// </summary>
-    private string SkipAdvice => LocalTopologies.Contains(topology.UpgradedFrom!)
+    private string SkipAdvice => LocalTopologies.Contains(plan.Resource.Handle!.Resource)
         ? $"To start the topology without that data, repeat the {source.Method} call in the callback of the RunAs method."
         : $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
 
@@ -56,13 +54,13 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     {
         try
         {
-            if (Plan.Decision.Error is not null || !CanReadSource())
+            if (plan.Decision.Error is not null || !CanReadSource())
             {
                 return;
             }
 
             // A server that is still running may have data that it hasn't written to disk yet.
-            if (Plan.SavedState is null && Machine.ContainerRuntime.Error is null
+            if (plan.SavedState is null && Machine.ContainerRuntime.Error is null
                 && ContainerVolume.FindRunningContainer(source.Source) is { } container)
             {
                 throw CreateError(
@@ -74,7 +72,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             {
                 Import(files);
             }
-            else if (Plan.SavedState is null)
+            else if (plan.SavedState is null)
             {
                 LogNothingToImport(sourceExists: files is not null);
             }
@@ -93,17 +91,17 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
 
         // No volume can exist if no container runtime is installed. After the first start, skip the check while the runtime is unavailable.
-        if (Plan.SavedState is not null || !Machine.ContainerRuntime.IsInstalled)
+        if (plan.SavedState is not null || !Machine.ContainerRuntime.IsInstalled)
         {
             return false;
         }
 
-        if (topology.Settings.Runtime != RedisRuntime.Process)
+        if (plan.Resource.Settings.Runtime != RedisRuntime.Process)
         {
             throw CreateError($"The volume can't be read because {error}. Start the container runtime.");
         }
 
-        HostingLog.VolumeNotChecked(logger, topology.Name, source.Source, error);
+        HostingLog.VolumeNotChecked(logger, plan.Name, source.Source, error);
         return false;
     }
 
@@ -111,11 +109,11 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     {
         if (sourceExists)
         {
-            HostingLog.NothingToImport(logger, topology.Name, source);
+            HostingLog.NothingToImport(logger, plan.Name, source);
         }
         else
         {
-            HostingLog.ImportSkipped(logger, topology.Name, source, "it doesn't exist");
+            HostingLog.ImportSkipped(logger, plan.Name, source, "it doesn't exist");
         }
     }
 
@@ -144,7 +142,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private void Import(string files)
     {
         var record = $"{RecordHeader}{files}\n";
-        if (Plan.SavedState is not null || FirstNodeHasData())
+        if (plan.SavedState is not null || FirstNodeHasData())
         {
             if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
             {
@@ -155,13 +153,13 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             return;
         }
 
-        if ((topology.ImportAdvice ?? ValidateLayout(files)) is { } advice)
+        if ((plan.Resource.ImportAdvice ?? ValidateLayout(files)) is { } advice)
         {
             throw CreateError(advice);
         }
 
-        Plan.Directory.Acquire();
-        var staging = Path.Combine(Plan.Directory.Path, "import");
+        plan.Directory.Acquire();
+        var staging = Path.Combine(plan.Directory.Path, "import");
         try
         {
             Stage(staging);
@@ -173,7 +171,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
         }
 
         PrivateFiles.Write(RecordPath, record);
-        HostingLog.DataImported(logger, topology.Name, source);
+        HostingLog.DataImported(logger, plan.Name, source);
     }
 
     /// <summary>
@@ -208,8 +206,8 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             }
         }
 
-        if (Plan.Server is { } server
-            && RdbCompatibility.FindUnsupportedFormat(server, topology.Settings, [aof], recorded: null) is { } format)
+        if (plan.Server is { } server
+            && RdbCompatibility.FindUnsupportedFormat(server, plan.Resource.Settings, [aof], recorded: null) is { } format)
         {
             throw CreateError(
                 $"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.DescribeRequiredVersion(format)}.");
@@ -230,7 +228,7 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
             : null;
     }
 
-    private string? GetSetting(string key) => topology.Settings.GetConfigurationValue(key);
+    private string? GetSetting(string key) => plan.Resource.Settings.GetConfigurationValue(key);
 
     private bool FirstNodeHasData() => FirstNodeVolume is { } volume
         ? ContainerVolume.Exists(volume) && Volume(volume).List($"{AofDirectory}/*").Length > 0
@@ -254,9 +252,9 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     /// </summary>
     private string DescribeTopologyFiles()
     {
-        var volumes = topology.Nodes.SelectMany(node => node.Annotations.OfType<ContainerMountAnnotation>())
+        var volumes = plan.Nodes.SelectMany(node => node.Annotations.OfType<ContainerMountAnnotation>())
             .Where(mount => mount.Type == ContainerMountType.Volume && DataMount.IsData(mount)).Select(mount => mount.Source).ToArray();
-        return $"{TopologyDirectory.StateFile} and the {topology.Name}-* directories in {Plan.Directory.Path}"
+        return $"{TopologyDirectory.StateFile} and the {plan.Name}-* directories in {plan.Directory.Path}"
             + (volumes.Length > 0 ? $", and the volumes {string.Join(", ", volumes)}" : string.Empty);
     }
 
@@ -271,5 +269,5 @@ internal sealed class DataImport(RedisTopologyResource topology, DataMount sourc
     private ContainerVolume Volume(string name) => new(name, image);
 
     private DistributedApplicationException CreateError(string reason) =>
-        new($"{topology.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
+        new($"{plan.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
 }

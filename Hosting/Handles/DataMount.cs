@@ -21,9 +21,19 @@ internal sealed record DataMount(string Source, bool IsVolume, bool IsNameGenera
             : null;
 
     /// <summary>Configures the equivalent data volume or bind mount on a topology.</summary>
-    public void ApplyTo(IResourceBuilder<RedisTopologyResource> topology) => _ = IsVolume
-        ? topology.WithDataVolume(IsNameGenerated ? null : Source, IsReadOnly)
-        : topology.WithDataBindMount(Source, IsReadOnly);
+    public void CopyTo(RedisTopologyResource topology, string appHostDirectory)
+    {
+        RedisTopologySettingsExtensions.ThrowIfReadOnly(topology, IsReadOnly, Method);
+        if (IsVolume)
+        {
+            topology.Settings.UseDefaultStorage(appHostDirectory, topology.Name);
+            topology.Settings.VolumeName = IsNameGenerated ? null : Source;
+        }
+        else
+        {
+            topology.Settings.UseDirectory(appHostDirectory, Source);
+        }
+    }
 
     /// <summary>
     /// Creates the exception that is thrown when publishing could replace a deployed server and its data with empty nodes.

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Handles;
 
@@ -82,7 +83,7 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
         {
             if (value == _marker)
             {
-                foreach (var property in topology.PropertiesForHandle().Concat(overrides))
+                foreach (var property in ConnectionExpressions.PropertiesForHandle(topology).Concat(overrides))
                 {
                     variables[name[..^OwnProperties[0].Length] + property.Key.ToUpperInvariant()] = Rewrite(property.Value);
                 }
@@ -136,7 +137,7 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
     }
 
     private ReferenceExpression GetProperty(string name) =>
-        topology.PropertiesForHandle().FirstOrDefault(property => property.Key == name).Value
+        ConnectionExpressions.PropertiesForHandle(topology).FirstOrDefault(property => property.Key == name).Value
         ?? throw NotPublishable($"Its {name}, which isn't known for existing servers,");
 
     private ReferenceExpression Rebuild(ReferenceExpression expression)

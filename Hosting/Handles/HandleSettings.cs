@@ -46,43 +46,42 @@ internal sealed record HandleSettings(
             annotations.Select(AnnotationRules.Find).FirstOrDefault(rule => rule.Target == AnnotationTarget.ContainerNodes)?.Methods);
     }
 
-    /// <summary>Applies each setting that differs from <paramref name="previous"/> to the topology.</summary>
-    public void ApplyTo(IResourceBuilder<RedisTopologyResource> topology, HandleSettings previous)
+    /// <summary>Copies each setting that differs from <paramref name="previous"/> to the topology.</summary>
+    public void CopyTo(RedisTopologyResource topology, HandleSettings previous, IDistributedApplicationBuilder application)
     {
         if (Image != previous.Image)
         {
-            ApplyImage(topology, isUpgrade: previous.Image is null);
+            CopyImage(topology, isUpgrade: previous.Image is null);
         }
 
         if (Password != previous.Password)
         {
-            topology.Resource.PasswordParameter = Password;
+            topology.PasswordParameter = Password;
         }
 
         if (Port != previous.Port)
         {
-            ApplyPort(topology);
+            CopyPort(topology, application.Configuration);
         }
 
         if (Data != previous.Data)
         {
-            Data?.ApplyTo(topology);
+            Data?.CopyTo(topology, application.AppHostDirectory);
         }
 
         if (Tls != previous.Tls && Tls is { } tls)
         {
-            topology.WithTls(tls);
+            topology.Settings.Tls = tls;
         }
 
         if (Lifetime != previous.Lifetime && Lifetime is not null)
         {
-            topology.Resource.Annotations.Add(Lifetime);
-            topology.Resource.NodesInModel?.Reset();
+            topology.Annotations.Add(Lifetime);
         }
 
-        if (ContainerMethod != previous.ContainerMethod && topology.Resource is { Publication: null, Settings.Runtime: RedisRuntime.Auto })
+        if (ContainerMethod != previous.ContainerMethod && topology is { Publication: null, Settings.Runtime: RedisRuntime.Auto })
         {
-            topology.WithRuntime(RedisRuntime.Container);
+            topology.Settings.Runtime = RedisRuntime.Container;
         }
     }
 
@@ -99,33 +98,33 @@ internal sealed record HandleSettings(
         return image.SHA256 is { } digest ? new($"{name}@sha256", digest) : new(name, image.Tag ?? "latest");
     }
 
-    private void ApplyImage(IResourceBuilder<RedisTopologyResource> topology, bool isUpgrade)
+    private void CopyImage(RedisTopologyResource topology, bool isUpgrade)
     {
-        if (topology.Resource.Settings.RaftNode != true || Image!.Name.Contains("raftnode", StringComparison.OrdinalIgnoreCase))
+        if (topology.Settings.RaftNode != true || Image!.Name.Contains("raftnode", StringComparison.OrdinalIgnoreCase))
         {
-            topology.WithImage(Image!.Name, Image.Tag);
+            topology.Settings.Image = Image;
         }
         else if (!isUpgrade || !RaftNodeServer.IsStandardServer(Image.Name))
         {
             // Converting the resource to a topology replaces a standard Redis image with RaftNode.
             // Any other image was presumably chosen for a feature that RaftNode doesn't have, so reject it.
             throw new DistributedApplicationException(
-                $"{topology.Resource.Name} runs RaftNode, so it can't use the image {Image}. Remove the call that sets the image. "
+                $"{topology.Name} runs RaftNode, so it can't use the image {Image}. Remove the call that sets the image. "
                 + "To run an image of RaftNode, call WithImage on the topology.");
         }
     }
 
-    private void ApplyPort(IResourceBuilder<RedisTopologyResource> topology)
+    private void CopyPort(RedisTopologyResource topology, IConfiguration configuration)
     {
         // Test hosts replace fixed ports with random ones. Honor that setting, as AddRedis does.
-        var port = topology.ApplicationBuilder.Configuration.GetValue<bool>(DashboardPortCheck.RandomPortsSetting) ? null : Port;
-        if (topology.Resource.Shape.HasMovingPrimary)
+        var port = configuration.GetValue<bool>(DashboardPortCheck.RandomPortsSetting) ? null : Port;
+        if (topology.Shape.HasMovingPrimary)
         {
-            topology.Resource.Settings.RelayPort = port;
+            topology.Settings.RelayPort = port;
         }
         else
         {
-            topology.WithHostPort(port);
+            topology.Settings.FirstPort = port;
         }
     }
 }

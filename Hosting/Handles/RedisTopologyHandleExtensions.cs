@@ -18,7 +18,8 @@ public static class RedisTopologyHandleExtensions
     public static IResourceBuilder<RedisResource> AsRedis(this IResourceBuilder<RedisTopologyResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.ApplicationBuilder.CreateResourceBuilder((builder.Resource.Handle ?? RedisHandle.Create(builder)).Resource);
+        var handle = builder.Resource.Handle ?? RedisConversion.CreateHandle(builder);
+        return builder.ApplicationBuilder.CreateResourceBuilder(handle.Resource);
     }
 
     /// <summary>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Aspire.Hosting.Eventing;
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
@@ -15,7 +13,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// Updates the state of a topology and its nodes in the dashboard. Only changes are published, because each update is sent to every
 /// dashboard client.
 /// </summary>
-internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceNotificationService notifications, TimeProvider time)
+internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationService notifications, TimeProvider time)
 {
     private const string StateKey = "/state";
 
@@ -51,13 +49,13 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     public async Task SetStateAsync(string state, string summary)
     {
         var isNew = HasChanged(StateKey, state);
-        if (HasChanged(topology.Name, summary) || isNew)
+        if (HasChanged(plan.Name, summary) || isNew)
         {
             var hasFailed = state == KnownResourceStates.FailedToStart;
 
             // Show the error in the Source column, which is the only free-text column in the dashboard's resource table.
             ResourcePropertySnapshot[] cause = hasFailed ? [new(CustomResourceKnownProperties.Source, summary)] : [];
-            await notifications.PublishUpdateAsync(topology, snapshot => snapshot with
+            await notifications.PublishUpdateAsync(plan.Resource, snapshot => snapshot with
             {
                 State = new ResourceStateSnapshot(state, hasFailed ? KnownResourceStateStyles.Error : KnownResourceStateStyles.Info),
                 Properties = WithStatus(snapshot, [new(NodeStatus.TopologyProperty, summary)])
@@ -75,7 +73,7 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     {
         var wasStopped = _shown.GetValueOrDefault(StateKey) == StoppedState;
         await ShowStateAsync(StoppedState, KnownResourceStateStyles.Info).ConfigureAwait(false);
-        if (!wasStopped && Stopped is { } raise && notifications.TryGetCurrentState(topology.Name, out var stopped))
+        if (!wasStopped && Stopped is { } raise && notifications.TryGetCurrentState(plan.Name, out var stopped))
         {
             await raise(stopped).ConfigureAwait(false);
         }
@@ -86,32 +84,34 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     /// is raised.
     /// </summary>
     public async Task PublishUrlsAsync(
-        IDistributedApplicationEventing eventing, IServiceProvider services, CancellationToken cancellationToken)
+        InitializeResourceEvent initialized, DistributedApplicationExecutionContext execution, CancellationToken cancellationToken)
     {
-        var primary = topology.PrimaryReference;
-        topology.Annotations.Add(new ResourceUrlAnnotation
+        var primary = plan.Resource.PrimaryReference;
+        plan.Resource.Annotations.Add(new ResourceUrlAnnotation
         {
             Url = primary.Url,
             Endpoint = primary,
-            DisplayLocation = topology.Shape.HasMovingPrimary ? UrlDisplayLocation.SummaryAndDetails : UrlDisplayLocation.DetailsOnly,
+            DisplayLocation = plan.Shape.HasMovingPrimary ? UrlDisplayLocation.SummaryAndDetails : UrlDisplayLocation.DetailsOnly,
         });
-        await eventing.PublishAsync(new ResourceEndpointsAllocatedEvent(topology, services), cancellationToken).ConfigureAwait(false);
-        var isEvaluated = notifications.TryGetCurrentState(topology.Name, out var current) && current.Snapshot.Urls.Any(IsAddress);
-        var urls = isEvaluated ? null : await EvaluateUrlsAsync(services, cancellationToken).ConfigureAwait(false);
+        await initialized.Eventing.PublishAsync(new ResourceEndpointsAllocatedEvent(plan.Resource, initialized.Services), cancellationToken)
+            .ConfigureAwait(false);
+        var isEvaluated = notifications.TryGetCurrentState(plan.Name, out var current) && current.Snapshot.Urls.Any(IsAddress);
+        var urls = isEvaluated ? null : await EvaluateUrlsAsync(execution, cancellationToken).ConfigureAwait(false);
         await notifications.PublishUpdateAsync(
-            topology, snapshot => snapshot with { Urls = [.. urls ?? snapshot.Urls.Select(url => url with { IsInactive = false })] })
+            plan.Resource, snapshot => snapshot with { Urls = [.. urls ?? snapshot.Urls.Select(url => url with { IsInactive = false })] })
             .ConfigureAwait(false);
     }
 
     /// <summary>Runs the topology's URL callbacks. Aspire 17 runs them only for resources whose endpoints it allocates itself.</summary>
-    private async Task<IEnumerable<UrlSnapshot>> EvaluateUrlsAsync(IServiceProvider services, CancellationToken cancellationToken)
+    private async Task<IEnumerable<UrlSnapshot>> EvaluateUrlsAsync(
+        DistributedApplicationExecutionContext execution, CancellationToken cancellationToken)
     {
         var context = new ResourceUrlsCallbackContext(
-            services.GetRequiredService<DistributedApplicationExecutionContext>(),
-            topology,
-            [.. topology.Annotations.OfType<ResourceUrlAnnotation>()],
+            execution,
+            plan.Resource,
+            [.. plan.Resource.Annotations.OfType<ResourceUrlAnnotation>()],
             cancellationToken);
-        foreach (var annotation in topology.Annotations.OfType<ResourceUrlsCallbackAnnotation>().ToArray())
+        foreach (var annotation in plan.Resource.Annotations.OfType<ResourceUrlsCallbackAnnotation>().ToArray())
         {
             await annotation.Callback(context).ConfigureAwait(false);
         }
@@ -139,37 +139,37 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     public async Task ShowAsync(TopologyDescription description, TopologyStatistics statistics, string? lastFailover)
     {
         var status = statistics.GetProperties(description.Masters)
-            .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.GetSummary(topology, description, Names)));
+            .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.GetSummary(plan.Resource, description, Names, plan.Membership.IsRetired)));
         var faults = NetworkFault.Describe(GetFaults(null));
         status = faults is null ? status : status.Append(new(NodeStatus.FaultsProperty, faults));
-        var resize = topology.Plan!.Membership.ResizeStatus;
+        var resize = plan.Membership.ResizeStatus;
         status = resize is null ? status : status.Append(new(NodeStatus.ResizeProperty, resize));
         await ShowStatusAsync(lastFailover is null ? status : status.Append(new(NodeStatus.LastFailoverProperty, lastFailover)))
             .ConfigureAwait(false);
         foreach (var node in description.Nodes)
         {
-            if (Names.TryGetValue(node.Endpoint, out var name) && topology.Nodes.FirstOrDefault(one => one.Name == name) is { } resource)
+            if (Names.TryGetValue(node.Endpoint, out var name) && plan.Nodes.FirstOrDefault(one => one.Name == name) is { } resource)
             {
                 await ShowAsync(resource, node, statistics).ConfigureAwait(false);
             }
         }
 
-        foreach (var node in topology.Nodes.Except(topology.Members))
+        foreach (var node in plan.Nodes.Except(plan.Members))
         {
             await ClearNodeAsync(node).ConfigureAwait(false);
         }
 
-        if (HasChanged($"{topology.Name}/health", $"{description.Health} {description.ProblemText} {faults} {resize}"))
+        if (HasChanged($"{plan.Name}/health", $"{description.Health} {description.ProblemText} {faults} {resize}"))
         {
-            await TriggerHealthCheckAsync(topology).ConfigureAwait(false);
+            await TriggerHealthCheckAsync(plan.Resource).ConfigureAwait(false);
         }
     }
 
     private Task ShowStatusAsync(IEnumerable<KeyValuePair<string, string>> status)
     {
         var now = status.ToArray();
-        return HasChanged(topology.Name, string.Join('\n', now))
-            ? notifications.PublishUpdateAsync(topology, snapshot => snapshot with { Properties = WithStatus(snapshot, now) })
+        return HasChanged(plan.Name, string.Join('\n', now))
+            ? notifications.PublishUpdateAsync(plan.Resource, snapshot => snapshot with { Properties = WithStatus(snapshot, now) })
             : Task.CompletedTask;
     }
 
@@ -194,11 +194,11 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     {
         var faults = new InjectedFaults(
             _paused.ContainsKey(resource.Name), _partitioned.ContainsKey(resource.Name), NetworkFault.Describe(GetFaults(resource.Name)));
-        var properties = NodeStatus.GetProperties(topology, node, faults, Names);
+        var properties = NodeStatus.GetProperties(plan.Resource, node, faults, Names);
         // Topology-specific statistics override the common ones.
         var statistics = new SortedDictionary<string, string>(
             topologyStatistics.GetProperties(node.Endpoint).ToDictionary(), StringComparer.Ordinal);
-        foreach (var (name, value) in topology.GetStatistics(node))
+        foreach (var (name, value) in plan.Resource.GetStatistics(node))
         {
             statistics[name] = value;
         }
@@ -211,7 +211,7 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
         }
 
         // Aspire hides the URLs of a stopped resource. Keep this one visible, because the node restarts at the same address.
-        var link = NodeStatus.GetLinkText(topology, node with { Endpoint = GetDisplayEndpoint(resource) }, faults);
+        var link = NodeStatus.GetLinkText(plan.Resource, node with { Endpoint = GetDisplayEndpoint(resource) }, faults);
         SaveLinkText(resource, link);
         await notifications.PublishUpdateAsync(
             resource, snapshot => IsShown(snapshot, link) && !isNew && !statisticsChanged ? snapshot : snapshot with
@@ -250,8 +250,8 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     }
 
     /// <summary>Returns the address to show for a node. If TLS was enabled automatically, this is the non-TLS address.</summary>
-    private RedisEndpoint GetDisplayEndpoint(IRedisNodeResource node) => topology.Plan!.Tls is { HasPlaintextPorts: true }
-        ? _endpoints[node.Name] with { Port = AnnouncedEndpoints.GetPorts(node)[RedisTopologyResource.EndpointName] }
+    private RedisEndpoint GetDisplayEndpoint(IRedisNodeResource node) => plan.Tls is { HasPlaintextPorts: true }
+        ? _endpoints[node.Name] with { Port = plan.GetAnnouncedPorts(node)[RedisTopologyResource.EndpointName] }
         : _endpoints[node.Name];
 
     private static string GetStatisticsKey(IRedisNodeResource node) => $"{node.Name}/figures";
@@ -293,7 +293,7 @@ internal sealed class DashboardUpdater(RedisTopologyResource topology, ResourceN
     }
 
     private Task ShowStateAsync(string state, string? style) => HasChanged(StateKey, state)
-        ? notifications.PublishUpdateAsync(topology, snapshot => snapshot with
+        ? notifications.PublishUpdateAsync(plan.Resource, snapshot => snapshot with
         {
             State = new ResourceStateSnapshot(state, style),
             StartTimeStamp = snapshot.StartTimeStamp ?? time.GetUtcNow().UtcDateTime,

@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// Tracks which node is the master and which nodes are in sync, so that a starting node replicates from the correct node.
 /// </summary>
 /// <remarks>The state is saved between runs if the data is persistent. Cluster and Raft nodes persist their own roles.</remarks>
-internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
+internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvider time)
 {
     private readonly long _start = time.GetTimestamp();
     private volatile ReplicationState _state =
@@ -31,13 +31,13 @@ internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan
     {
         get
         {
-            if (topology.PersistsRoles)
+            if (plan.Resource.PersistsRoles)
             {
                 return null;
             }
 
             var known = _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
-            return topology.Members.Any(node => node.Name == known) ? known : topology.Members[0].Name;
+            return plan.Members.Any(node => node.Name == known) ? known : plan.Members[0].Name;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan
     /// </list>
     /// </remarks>
     public string? GetMasterToReplicate(string node) =>
-        (plan.Directory.IsPersistent && _state.Master is null) || (!topology.DemotesSecondMaster && _state.Diverged.Contains(node))
+        (plan.Directory.IsPersistent && _state.Master is null) || (!plan.Resource.DemotesSecondMaster && _state.Diverged.Contains(node))
             ? null
             : Master;
 
@@ -78,7 +78,7 @@ internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan
             plan.Membership.Masters = Math.Max(1, description.Masters.Count);
         }
 
-        if (!topology.PersistsRoles)
+        if (!plan.Resource.PersistsRoles)
         {
             _state = _state.Update(description, names, time.GetElapsedTime(_start));
         }
@@ -95,21 +95,21 @@ internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan
         try
         {
             plan.Directory.WriteState(new PersistedState(
-                topology.Name,
-                topology.Mode,
+                plan.Name,
+                plan.Resource.Mode,
                 plan.Decision.IsContainer ? RedisRuntime.Container : RedisRuntime.Process,
-                topology.Nodes.ToDictionary(node => node.Name, node => plan.GetPorts(node.Name), StringComparer.Ordinal),
+                plan.Nodes.ToDictionary(node => node.Name, node => plan.GetPorts(node.Name), StringComparer.Ordinal),
                 Master,
                 Sorted(_state.InSync))
             {
                 Current = Sorted(_state.Current),
                 Members = plan.Membership.Members,
                 Departures = plan.Membership.RemovalCounts,
-                Declared = topology.Shape.Size,
+                Declared = plan.Shape.Size,
                 Masters = plan.Membership.Masters,
                 Resize = plan.Membership.Resize,
                 ContainerFormat = _containerFormat,
-                RelayPort = topology.Settings.RelayPort is null ? plan.RelayPort : null,
+                RelayPort = plan.Resource.Settings.RelayPort is null ? plan.RelayPort : null,
             });
             _saveFailureLogged = false;
         }
@@ -117,7 +117,7 @@ internal sealed class MasterTracker(RedisTopologyResource topology, TopologyPlan
         {
             if (!_saveFailureLogged)
             {
-                HostingLog.NotKept(logger, topology.Name, plan.Directory.Path, failure.Message);
+                HostingLog.NotKept(logger, plan.Name, plan.Directory.Path, failure.Message);
             }
 
             _saveFailureLogged = true;

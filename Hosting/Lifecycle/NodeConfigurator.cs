@@ -12,7 +12,7 @@ using RedisTopologies.Hosting.Runtime;
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Generates the configuration files of a node each time the node starts.</summary>
-internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyPlan plan, ILogger logger, TimeProvider time)
+internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimeProvider time)
 {
     /// <summary>
     /// The maximum time to wait for a port to become free. The previous server may still be shutting down, which takes a second or two.
@@ -40,7 +40,7 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
             await plan.Directory.WriteConfigurationAsync(node.Name, text, cancellationToken).ConfigureAwait(false);
         }
 
-        foreach (var (name, content) in topology.TlsFiles)
+        foreach (var (name, content) in plan.TlsFiles)
         {
             PrivateFiles.CreateDirectory(GetTlsDirectory(node));
             PrivateFiles.Write(Path.Combine(GetTlsDirectory(node), name), content);
@@ -58,31 +58,33 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
             Directory = plan.Decision.IsContainer ? NodeConfiguration.ContainerDataDirectory : plan.Directory.GetNodePath(node.Name),
             IsContainer = plan.Decision.IsContainer,
             Password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false),
-            Users = await Task.WhenAll(topology.Settings.Users.Select(async user => new NodeUser(
+            Users = await Task.WhenAll(plan.Resource.Settings.Users.Select(async user => new NodeUser(
                 user.Name,
                 user.Rules,
                 await ResolvePasswordAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
             TlsDirectory = plan.Tls is null ? null : GetTlsDirectory(node),
-            PeerSecret = topology.PeerSecret is { } secret ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,
+            PeerSecret = plan.Resource.PeerSecret is { } secret
+                ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false)
+                : null,
             RemovalCount = plan.Membership.RemovalCounts.GetValueOrDefault(node.Name),
             Master = node.IsSentinel || master is null || master == node.Name
                 ? null
-                : GetAddress(topology.DataNodes.First(other => other.Name == master)),
-            Snapshots = topology.Settings.Snapshots,
+                : GetAddress(plan.DataNodes.First(other => other.Name == master)),
+            Snapshots = plan.Resource.Settings.Snapshots,
             ForceShutdown = !plan.Directory.IsPersistent && plan.Server is not null,
-            Extra = topology.IsRetired && (master ?? node.Name) == node.Name
-                ? [.. topology.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
-                : topology.Settings.GetExtraLines(),
+            Extra = plan.Membership.IsRetired && (master ?? node.Name) == node.Name
+                ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
+                : plan.Resource.Settings.GetExtraLines(),
         };
-        return topology.BuildConfiguration(node, configuration);
+        return plan.Resource.BuildConfiguration(node, configuration);
     }
 
     /// <summary>Computes a hash of a node's configuration, routes and TLS files, excluding its replication role.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var text = await BuildConfigurationAsync(node, master: null, cancellationToken).ConfigureAwait(false);
-        text += plan.HasForwarder ? ForwarderRoutes.ForNode(node).ToText() : string.Empty;
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(topology.TlsFiles.Values))));
+        text += plan.HasForwarder ? ForwarderRoutes.ForNode(plan, node).ToText() : string.Empty;
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(plan.TlsFiles.Values))));
     }
 
     /// <summary>
@@ -91,11 +93,11 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
     /// </summary>
     public NodeAddress GetAddress(IRedisNodeResource node)
     {
-        var ports = AnnouncedEndpoints.GetPorts(node);
+        var ports = plan.GetAnnouncedPorts(node);
         return new NodeAddress(
             plan.AnnounceAddress.ToString(),
-            ports[topology.AnnouncedEndpointName],
-            ports.GetValueOrDefault(topology.BusEndpointName),
+            ports[plan.AnnouncedEndpointName],
+            ports.GetValueOrDefault(plan.Resource.BusEndpointName),
             PlaintextPort: plan.Tls is { HasPlaintextPorts: true } ? ports[RedisTopologyResource.EndpointName] : 0);
     }
 
@@ -107,10 +109,12 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
 
     /// <summary>Returns the endpoints on which the nodes listen, keyed by their announced endpoints.</summary>
     public Dictionary<RedisEndpoint, RedisEndpoint> GetDirectEndpoints() =>
-        topology.Nodes.ToDictionary(node => GetAddress(node).Endpoint, node => GetDirectAddress(node).Endpoint);
+        plan.Nodes.ToDictionary(node => GetAddress(node).Endpoint, node => GetDirectAddress(node).Endpoint);
 
     public async Task<string?> GetPasswordAsync(CancellationToken cancellationToken) =>
-        topology.PasswordParameter is { } parameter ? await ResolvePasswordAsync(parameter, cancellationToken).ConfigureAwait(false) : null;
+        plan.Resource.PasswordParameter is { } parameter
+            ? await ResolvePasswordAsync(parameter, cancellationToken).ConfigureAwait(false)
+            : null;
 
     /// <summary>
     /// Waits until a node's ports are free. Persistent nodes don't wait, because they may still be running from an earlier run.
@@ -134,7 +138,7 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
             {
                 // Log the error here too, because Aspire writes the exception only to the node's own console log.
                 var error = $"{node.Name} can't listen on port {port} because it is in use. Free the port or choose another.";
-                HostingLog.NodeNotStarted(logger, topology.Name, error);
+                HostingLog.NodeNotStarted(logger, plan.Name, error);
                 throw new DistributedApplicationException(error);
             }
 
@@ -146,7 +150,7 @@ internal sealed class NodeConfigurator(RedisTopologyResource topology, TopologyP
     {
         var password = await parameter.GetValueAsync(cancellationToken).ConfigureAwait(false);
         return PasswordRules.Validate(password) is { } error
-            ? throw new DistributedApplicationException($"The password of {topology.Name} (parameter {parameter.Name}) {error}.")
+            ? throw new DistributedApplicationException($"The password of {plan.Name} (parameter {parameter.Name}) {error}.")
             : password!;
     }
 

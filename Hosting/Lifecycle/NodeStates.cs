@@ -1,4 +1,5 @@
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
@@ -20,11 +21,11 @@ internal static class NodeStates
     /// </summary>
     public static async Task WaitForAllRunningAsync(
         ResourceNotificationService notifications,
-        RedisTopologyResource topology,
+        TopologyPlan plan,
         Func<string, Task> failed,
         CancellationToken cancellationToken)
     {
-        var states = topology.Members.ToDictionary(node => node.Name, _ => string.Empty, StringComparer.Ordinal);
+        var states = plan.Members.ToDictionary(node => node.Name, _ => string.Empty, StringComparer.Ordinal);
         await foreach (var update in notifications.WatchAsync(cancellationToken).ConfigureAwait(false))
         {
             var name = update.Resource.Name;
@@ -48,9 +49,9 @@ internal static class NodeStates
 
     /// <summary>Waits until any node exits and returns an error message that describes the exit.</summary>
     public static async Task<string> WaitForAnyExitAsync(
-        ResourceNotificationService notifications, RedisTopologyResource topology, CancellationToken cancellationToken)
+        ResourceNotificationService notifications, TopologyPlan plan, CancellationToken cancellationToken)
     {
-        var names = topology.Members.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
+        var names = plan.Members.Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         await foreach (var update in notifications.WatchAsync(cancellationToken).ConfigureAwait(false))
         {
             if (names.Contains(update.Resource.Name) && HasExited(update.Snapshot.State?.Text))
@@ -67,7 +68,7 @@ internal static class NodeStates
     /// </summary>
     public static async Task<bool> HaveAllExitedAsync(
         ResourceNotificationService notifications,
-        RedisTopologyResource topology,
+        TopologyPlan plan,
         TopologyDescription observed,
         CancellationToken cancellationToken)
     {
@@ -76,7 +77,7 @@ internal static class NodeStates
             return false;
         }
 
-        foreach (var node in topology.Members)
+        foreach (var node in plan.Members)
         {
             var current = await notifications.WaitForResourceAsync(node.Name, _ => true, cancellationToken).ConfigureAwait(false);
             if (!HasExited(current.Snapshot.State?.Text))

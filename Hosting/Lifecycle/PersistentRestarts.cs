@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Planning;
+
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Retries the start of each persistent node once.</summary>
@@ -5,11 +7,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// When a node's configuration has changed, the orchestrator starts the new server without waiting for the old one to exit, so the first
 /// attempt can fail because the port is in use.
 /// </remarks>
-internal sealed class PersistentRestarts(
-    RedisTopologyResource topology,
-    NodeConfigurator preparation,
-    ResourceNotificationService notifications,
-    ResourceCommandService commands)
+internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator preparation, AppHostServices services)
 {
     private readonly HashSet<IRedisNodeResource> _restarted = [];
 
@@ -19,9 +17,8 @@ internal sealed class PersistentRestarts(
     /// </summary>
     public async Task<bool> TryRestartAsync(CancellationToken cancellationToken)
     {
-        var exited = topology.Members.Where(node => notifications.TryGetCurrentState(node.Name, out var state)
-            && NodeStates.HasExited(state.Snapshot.State?.Text)).ToArray();
-        if (!topology.Plan!.IsPersistent || !exited.All(_restarted.Add))
+        var exited = plan.Members.Where(node => NodeStates.HasExited(services.GetState(node.Name)?.State?.Text)).ToArray();
+        if (!plan.IsPersistent || !exited.All(_restarted.Add))
         {
             return false;
         }
@@ -29,7 +26,7 @@ internal sealed class PersistentRestarts(
         foreach (var node in exited)
         {
             await preparation.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
-            var result = await commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
+            var result = await services.Commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
                 .ConfigureAwait(false);
             if (!result.Success)
             {

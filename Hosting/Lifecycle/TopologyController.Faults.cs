@@ -43,7 +43,7 @@ internal sealed partial class TopologyController
     /// <summary>Rejects a fault that would have no effect on a link because the relay doesn't see it.</summary>
     private async Task ThrowIfBypassedAsync(NetworkFault fault, CancellationToken cancellationToken)
     {
-        string? FindNode(int port) => _topology.Nodes.FirstOrDefault(
+        string? FindNode(int port) => _plan.Nodes.FirstOrDefault(
             node => _configurator.GetAddress(node).Ports.Concat(_configurator.GetDirectAddress(node).Ports).Contains(port))?.Name;
 
         var start = _time.GetTimestamp();
@@ -73,7 +73,7 @@ internal sealed partial class TopologyController
             return;
         }
 
-        await Task.WhenAll(_topology.Nodes.Select(node => ShowPartitionedAsync(node, Faults.IsPartitioned(node.Name))))
+        await Task.WhenAll(_plan.Nodes.Select(node => ShowPartitionedAsync(node, Faults.IsPartitioned(node.Name))))
             .ConfigureAwait(false);
         await PublishAsync().ConfigureAwait(false);
     }

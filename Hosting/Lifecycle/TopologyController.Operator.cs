@@ -44,7 +44,7 @@ internal sealed partial class TopologyController
     {
         if (Faults.GetFaults(node: null) is { Count: > 0 } faults
             && await PollAsync(cancellationToken).ConfigureAwait(false) is var observed
-            && PartitionCheck.GetFailoverError(_topology, faults, observed, GetName) is { } error)
+            && PartitionCheck.GetFailoverError(_plan.Resource, faults, observed, GetName) is { } error)
         {
             throw new RedisAdministrationException(error);
         }
@@ -52,15 +52,15 @@ internal sealed partial class TopologyController
 
     private void ThrowIfAutomatic()
     {
-        if (!_topology.NeedsOperator)
+        if (!_plan.Resource.NeedsOperator)
         {
             throw new RedisAdministrationException(
-                $"Only a master-replica topology supports forced promotion and demotion, and {_topology.Name} isn't one.");
+                $"Only a master-replica topology supports forced promotion and demotion, and {_plan.Name} isn't one.");
         }
     }
 
-    private RedisEndpoint GetDataNodeEndpoint(string node) => _topology.DataNodes.FirstOrDefault(one => one.Name == node) is { } found
+    private RedisEndpoint GetDataNodeEndpoint(string node) => _plan.DataNodes.FirstOrDefault(one => one.Name == node) is { } found
         ? GetEndpoint(found)
         : throw new RedisAdministrationException(
-            $"{_topology.Name} has no node '{node}'. Its nodes are {string.Join(", ", _topology.DataNodes.Select(one => one.Name))}.");
+            $"{_plan.Name} has no node '{node}'. Its nodes are {string.Join(", ", _plan.DataNodes.Select(one => one.Name))}.");
 }

@@ -28,7 +28,7 @@ internal sealed partial class TopologyController
 
     /// <summary>Removes a node from the topology, and waits until the change is saved and shown. The node keeps running.</summary>
     /// <exception cref="RedisException">A Raft group needs the node, or the change wasn't committed.</exception>
-    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => _topology.VotesOnMembership
+    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => _plan.Resource.VotesOnMembership
         ? WithClientsPausedAsync(watcher => watcher.RemoveMemberAsync(node, cancellationToken), cancellationToken)
         : Formed.RemoveMemberAsync(node, cancellationToken);
 
@@ -37,5 +37,5 @@ internal sealed partial class TopologyController
 
     /// <summary>Returns the current data nodes. The master comes first, because that node is preferred when one has to be chosen.</summary>
     private TopologyNode[] GetDataNodes(string? master) =>
-        [.. _topology.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == master).Select(ToTopologyNode)];
+        [.. _plan.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == master).Select(ToTopologyNode)];
 }

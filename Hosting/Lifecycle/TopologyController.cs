@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Aspire.Hosting.Eventing;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
@@ -36,12 +35,11 @@ internal sealed partial class TopologyController : IAsyncDisposable
     /// </summary>
     private const EventDispatchBehavior NotBlocking = EventDispatchBehavior.NonBlockingSequential;
 
-    private readonly RedisTopologyResource _topology;
     private readonly TopologyPlan _plan;
     private readonly DashboardUpdater _dashboard;
     private readonly MasterTracker _masterTracker;
     private readonly NodeConfigurator _configurator;
-    private readonly ResourceNotificationService _notifications;
+    private readonly AppHostServices _services;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopping = new();
@@ -51,27 +49,20 @@ internal sealed partial class TopologyController : IAsyncDisposable
     private TopologyWatcher? _watcher;
     private Task _runTask = Task.CompletedTask;
 
-    public TopologyController(
-        RedisTopologyResource topology,
-        TopologyPlan plan,
-        ResourceNotificationService notifications,
-        ResourceLoggerService loggers,
-        ILoggerFactory loggerFactory,
-        TimeProvider time)
+    public TopologyController(TopologyPlan plan, AppHostServices services)
     {
-        _topology = topology;
         _plan = plan;
-        _notifications = notifications;
-        _time = time;
-        _logger = new CompositeLogger(loggerFactory.CreateLogger(HostingLog.Category), loggers.GetLogger(topology));
-        _faultRelay = plan.Faults.HasRelay ? new FaultRelay(topology, notifications, time) : null;
-        Faults = new FaultInjector(topology, _faultRelay, RepairSuspension, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
-        _dashboard = new DashboardUpdater(topology, notifications, time) { GetFaults = Faults.GetFaults };
-        _masterTracker = new MasterTracker(topology, plan, _logger, time);
-        _configurator = new NodeConfigurator(topology, plan, _logger, time);
+        _services = services;
+        _time = services.Time;
+        _logger = services.CreateLogger(plan.Resource);
+        _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, _time) : null;
+        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
+        _dashboard = new DashboardUpdater(plan, services.Notifications, _time) { GetFaults = Faults.GetFaults };
+        _masterTracker = new MasterTracker(plan, _logger, _time);
+        _configurator = new NodeConfigurator(plan, _logger, _time);
         if (plan.RelayPort is not null)
         {
-            _relay = new PrimaryRelay(new PrimaryLocator(topology, () => Description, PollAsync, ConnectAsync), time);
+            _relay = new PrimaryRelay(new PrimaryLocator(plan, () => Description, PollAsync, ConnectAsync), _time);
         }
     }
 
@@ -89,15 +80,15 @@ internal sealed partial class TopologyController : IAsyncDisposable
             : null;
 
     /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>
-    public void Start(InitializeResourceEvent initialized, CancellationToken stopping)
+    public void Start(InitializeResourceEvent initialized, PrimaryEndpoint primary)
     {
-        var linked = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token, stopping);
+        var linked = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token, _services.Lifetime.ApplicationStopping);
         _runTask = Task.Run(
             async () =>
             {
                 using (linked)
                 {
-                    await RunAsync(initialized, linked.Token).ConfigureAwait(false);
+                    await RunAsync(initialized, primary, linked.Token).ConfigureAwait(false);
                 }
             },
             CancellationToken.None);
@@ -147,8 +138,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
     }
 
     /// <summary>Starts a topology without waiting for its dependencies, as Aspire's start command does for other resources.</summary>
-    public Task SkipWaitsAsync() => _notifications.PublishUpdateAsync(
-        _topology,
+    public Task SkipWaitsAsync() => _services.Notifications.PublishUpdateAsync(
+        _plan.Resource,
         snapshot => snapshot.State?.Text == KnownResourceStates.Waiting
             ? snapshot with { State = KnownResourceStates.Starting }
             : snapshot);
@@ -187,11 +178,11 @@ internal sealed partial class TopologyController : IAsyncDisposable
             Endpoint = GetEndpoint(node),
             ConnectTo = _configurator.GetDirectEndpoints()[GetEndpoint(node)],
             Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
-            Tls = _topology.Tls,
+            Tls = _plan.Tls?.Client,
             ConnectTimeout = timeout,
             CommandTimeout = timeout,
-            TopologyName = _topology.Name,
-            Mode = _topology.Mode,
+            TopologyName = _plan.Name,
+            Mode = _plan.Resource.Mode,
         };
 
     /// <summary>Sends a command to one node over a temporary connection.</summary>
@@ -213,7 +204,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         }
     }
 
-    public RedisEndpoint GetEndpoint(string node) => GetEndpoint(_topology.Nodes.First(one => one.Name == node));
+    public RedisEndpoint GetEndpoint(string node) => GetEndpoint(_plan.Nodes.First(one => one.Name == node));
 
     /// <summary>Replaces the node addresses in a string with resource names.</summary>
     public string ReplaceAddresses(string text) => NodeStatus.ReplaceAddresses(text, _dashboard.Names);
@@ -239,7 +230,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
             await administrator.DisposeAsync().ConfigureAwait(false);
         }
 
-        TemporaryVolumes.RemoveMarked(_topology.TemporaryPath);
+        TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
         foreach (var directory in Directories)
         {
             directory.Dispose();
@@ -252,14 +243,14 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     private TopologyWatcher Formed => Description is not null && _watcher is { } watcher
         ? watcher
-        : throw new RedisUnavailableException($"{_topology.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
+        : throw new RedisUnavailableException($"{_plan.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
 
-    private async Task RunAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    private async Task RunAsync(InitializeResourceEvent initialized, PrimaryEndpoint primary, CancellationToken cancellationToken)
     {
         try
         {
-            await BeginAsync(initialized, cancellationToken).ConfigureAwait(false);
-            await FormAndWatchAsync(initialized.Services, cancellationToken).ConfigureAwait(false);
+            await BeginAsync(initialized, primary, cancellationToken).ConfigureAwait(false);
+            await FormAndWatchAsync(initialized, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -273,7 +264,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     private Task ShowFailureAsync(Exception failure)
     {
-        HostingLog.Failed(_logger, _topology.Name, failure.Message);
+        HostingLog.Failed(_logger, _plan.Name, failure.Message);
         return _dashboard.SetStateAsync(KnownResourceStates.FailedToStart, failure.Message);
     }
 
@@ -285,9 +276,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
     /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
-    private void StartRelay(CancellationToken cancellationToken)
+    private void StartRelay(PrimaryEndpoint primary, CancellationToken cancellationToken)
     {
-        var primary = _topology.Primary!;
         try
         {
             _relay?.Start(primary.Port, primary.ContainerAddress, cancellationToken);
@@ -296,12 +286,12 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             throw new DistributedApplicationException(
                 $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort. "
-                + $"If {_topology.Name} was a persistent AddRedis resource, its old container may still be running.",
+                + $"If {_plan.Name} was a persistent AddRedis resource, its old container may still be running.",
                 failure);
         }
     }
 
-    private async Task BeginAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    private async Task BeginAsync(InitializeResourceEvent initialized, PrimaryEndpoint primary, CancellationToken cancellationToken)
     {
         if (_plan.Decision.Error is { } error)
         {
@@ -315,35 +305,35 @@ internal sealed partial class TopologyController : IAsyncDisposable
         else if (_plan.Decision.IsContainer)
         {
             // Include the spare nodes, because the orchestrator creates their volumes even if they never start.
-            _topology.Nodes.ToList().ForEach(node => TemporaryVolumes.RemoveAtExit(_plan.Directory, node.Name));
+            _plan.Nodes.ToList().ForEach(node => TemporaryVolumes.RemoveAtExit(_plan.Directory, node.Name));
         }
 
         if (_plan.Tls is { } tls)
         {
-            HostingLog.Encrypted(_logger, _topology.Name, tls.ToString());
+            HostingLog.Encrypted(_logger, _plan.Name, tls.ToString());
         }
 
-        StartRelay(cancellationToken);
+        StartRelay(primary, cancellationToken);
         _faultRelay?.Start(_configurator.GetAddress, _configurator.GetDirectAddress, cancellationToken);
-        if (_topology.Settings.FaultInjection && Faults.UnavailableReason is { } reason)
+        if (_plan.Resource.Settings.FaultInjection && Faults.UnavailableReason is { } reason)
         {
             HostingLog.FaultsUnavailable(_logger, reason);
         }
 
-        _dashboard.SetEndpoints(_topology.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
-        if (_plan is { IsPersistent: true, SavedState: not null } && !_topology.PersistsRoles)
+        _dashboard.SetEndpoints(_plan.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
+        if (_plan is { IsPersistent: true, SavedState: not null } && !_plan.Resource.PersistsRoles)
         {
             var specification = await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false);
-            var primary = await UnattendedFailover.FindPrimaryAsync(_topology, specification, cancellationToken).ConfigureAwait(false);
-            _masterTracker.MasterAtStart = primary is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : null;
+            var master = await UnattendedFailover.FindPrimaryAsync(_plan, specification, cancellationToken).ConfigureAwait(false);
+            _masterTracker.MasterAtStart = master is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : null;
         }
 
         var (eventing, services) = (initialized.Eventing, initialized.Services);
-        await _dashboard.PublishUrlsAsync(eventing, services, cancellationToken).ConfigureAwait(false);
+        await _dashboard.PublishUrlsAsync(initialized, _services.Execution, cancellationToken).ConfigureAwait(false);
 
         // Aspire's handler for this event waits until the endpoints of all nodes are allocated.
-        await eventing.PublishAsync(new ConnectionStringAvailableEvent(_topology, services), cancellationToken).ConfigureAwait(false);
-        if (!_topology.HasAnnotationOfType<ExplicitStartupAnnotation>())
+        await eventing.PublishAsync(new ConnectionStringAvailableEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
+        if (!_plan.Resource.HasAnnotationOfType<ExplicitStartupAnnotation>())
         {
             StartGate.Request();
         }
@@ -353,12 +343,12 @@ internal sealed partial class TopologyController : IAsyncDisposable
         async Task PrepareAsync()
         {
             await _dashboard.SetStateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
-            await eventing.PublishAsync(new BeforeResourceStartedEvent(_topology, services), cancellationToken).ConfigureAwait(false);
+            await eventing.PublishAsync(new BeforeResourceStartedEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
             _masterTracker.Save();
         }
     }
 
-    private async Task FormAndWatchAsync(IServiceProvider services, CancellationToken cancellationToken)
+    private async Task FormAndWatchAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
         var firstMaster = _masterTracker.Master;
 
@@ -366,26 +356,25 @@ internal sealed partial class TopologyController : IAsyncDisposable
         // Failures that matter are reported in the topology descriptions.
         var administrator = TopologyAdministrator.Create(await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false));
         _administrator = administrator;
-        var restarts =
-            new PersistentRestarts(_topology, _configurator, _notifications, services.GetRequiredService<ResourceCommandService>());
-        await new TopologyFormation(_topology, administrator, _dashboard, _notifications, restarts, _logger, _time)
+        var restarts = new PersistentRestarts(_plan, _configurator, _services);
+        await new TopologyFormation(_plan, administrator, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
-        var statistics = new StatisticsPoller(_topology, ConnectAsync, _time);
+        var statistics = new StatisticsPoller(_plan, ConnectAsync, _time);
         await using (statistics.ConfigureAwait(false))
         {
             var watcher = new TopologyWatcher(
-                _topology, administrator, _dashboard, _masterTracker, () => statistics.Latest, _notifications, _logger, _time)
+                _plan, administrator, _dashboard, _masterTracker, () => statistics.Latest, _services.Notifications, _logger, _time)
             {
                 RepairSuspension = RepairSuspension,
                 GetDataNodes = () => GetDataNodes(firstMaster),
             };
-            _dashboard.Stopped = stopped => services.GetRequiredService<IDistributedApplicationEventing>()
-                .PublishAsync(new ResourceStoppedEvent(_topology, services, stopped), NotBlocking, cancellationToken);
+            _dashboard.Stopped = stopped => initialized.Eventing
+                .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
             Volatile.Write(ref _watcher, watcher);
             await Task.WhenAll(
                 watcher.RunAsync(cancellationToken),
                 statistics.RunAsync(cancellationToken),
-                TopologyMetrics.SendAsync(_topology, services, () => statistics.Latest, GetName, _logger, cancellationToken))
+                TopologyMetrics.SendAsync(_plan.Resource, _services, () => statistics.Latest, GetName, _logger, cancellationToken))
                 .ConfigureAwait(false);
         }
     }
@@ -398,7 +387,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
     /// application model.
     /// </summary>
     private async Task<NodeConnection> ConnectAsync(RedisEndpoint node) =>
-        new(await GetConnectionOptionsAsync(_topology.Members[0].Name, StatisticsTimeout, CancellationToken.None).ConfigureAwait(false) with
+        new(await GetConnectionOptionsAsync(_plan.Members[0].Name, StatisticsTimeout, CancellationToken.None).ConfigureAwait(false) with
         {
             Endpoint = node,
             ConnectTo = _configurator.GetDirectEndpoints().GetValueOrDefault(node, node),
@@ -409,7 +398,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
     /// </summary>
     private async Task<string?> GetMasterToReplicateAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        if (!_topology.PersistsRoles && _watcher is { } watcher)
+        if (!_plan.Resource.PersistsRoles && _watcher is { } watcher)
         {
             await watcher.PollAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -418,23 +407,23 @@ internal sealed partial class TopologyController : IAsyncDisposable
     }
 
     private async Task<TopologySpecification> CreateSpecificationAsync(
-        CancellationToken cancellationToken) => _topology.CompleteSpecification(new()
+        CancellationToken cancellationToken) => _plan.Resource.CompleteSpecification(new()
     {
-        Mode = _topology.Mode,
+        Mode = _plan.Resource.Mode,
 
         DataNodes = GetDataNodes(_masterTracker.Master),
         LastInSync = GetEndpoints(_plan.SavedState?.InSync ?? []),
         LastCurrent = _plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
-        Sentinels = [.. _topology.Sentinels.Select(ToTopologyNode)],
-        Tls = _topology.Tls,
+        Sentinels = [.. _plan.Sentinels.Select(ToTopologyNode)],
+        Tls = _plan.Tls?.Client,
         ConnectTo = _configurator.GetDirectEndpoints(),
-        Masters = Math.Min(_plan.Membership.Masters, _topology.Members.Count),
+        Masters = Math.Min(_plan.Membership.Masters, _plan.Members.Count),
         Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
     });
 
     /// <summary>Returns the endpoints of the named data nodes, ignoring names that are no longer in the topology.</summary>
     private IReadOnlyList<RedisEndpoint> GetEndpoints(IReadOnlyList<string> names) =>
-        [.. _topology.DataNodes.Where(node => names.Contains(node.Name)).Select(GetEndpoint)];
+        [.. _plan.DataNodes.Where(node => names.Contains(node.Name)).Select(GetEndpoint)];
 
     private TopologyNode ToTopologyNode(IRedisNodeResource node) => new(GetEndpoint(node), _configurator.GetAddress(node).BusPort);
 

@@ -3,12 +3,13 @@ using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Forms a topology from its nodes, retrying indefinitely if nodes are slow to start or exit during formation.</summary>
 internal sealed class TopologyFormation(
-    RedisTopologyResource topology,
+    TopologyPlan plan,
     ITopologyAdministrator administrator,
     DashboardUpdater dashboard,
     ResourceNotificationService notifications,
@@ -27,7 +28,7 @@ internal sealed class TopologyFormation(
     private const string FormingState = "Forming";
 
     /// <summary>Gets advice for containers that announce another address, which some engines and firewalls don't forward.</summary>
-    private string AddressAdvice => topology.Plan is { Decision.IsContainer: true, IsOnLoopback: false } plan
+    private string AddressAdvice => plan is { Decision.IsContainer: true, IsOnLoopback: false }
         ? $" The nodes announce {plan.AnnounceAddress}. If this machine or its containers can't reach published ports at that address, "
             + "remove WithAnnounceAddress or the AnnounceAddress setting."
         : string.Empty;
@@ -41,7 +42,7 @@ internal sealed class TopologyFormation(
         while (true)
         {
             await NodeStates.WaitForAllRunningAsync(
-                notifications, topology, reason => OnNodeExitedAsync(reason, cancellationToken), cancellationToken).ConfigureAwait(false);
+                notifications, plan, reason => OnNodeExitedAsync(reason, cancellationToken), cancellationToken).ConfigureAwait(false);
             try
             {
                 await dashboard.SetStateAsync(FormingState, "forming").ConfigureAwait(false);
@@ -49,7 +50,7 @@ internal sealed class TopologyFormation(
                 await CheckAnnouncedAddressAsync(cancellationToken).ConfigureAwait(false);
                 if (await TryFormAsync(cancellationToken).ConfigureAwait(false))
                 {
-                    HostingLog.Formed(logger, topology.Name, time.GetElapsedTime(start).TotalSeconds);
+                    HostingLog.Formed(logger, plan.Name, time.GetElapsedTime(start).TotalSeconds);
                     return;
                 }
             }
@@ -58,7 +59,7 @@ internal sealed class TopologyFormation(
                 var error = NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names) + AddressAdvice;
                 if (error != lastError)
                 {
-                    HostingLog.NotFormedYet(logger, topology.Name, error);
+                    HostingLog.NotFormedYet(logger, plan.Name, error);
                     lastError = error;
                 }
 
@@ -75,7 +76,7 @@ internal sealed class TopologyFormation(
     private async Task<bool> TryFormAsync(CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var exited = NodeStates.WaitForAnyExitAsync(notifications, topology, attempt.Token);
+        var exited = NodeStates.WaitForAnyExitAsync(notifications, plan, attempt.Token);
         var forming = administrator.FormAsync(attempt.Token);
         var isFormed = await Task.WhenAny(forming, exited).ConfigureAwait(false) == forming;
         await attempt.CancelAsync().ConfigureAwait(false);
@@ -90,8 +91,8 @@ internal sealed class TopologyFormation(
     /// </summary>
     private async Task CheckAnnouncedAddressAsync(CancellationToken cancellationToken)
     {
-        if (topology.Plan is not { HasForwarder: true, IsOnLoopback: false }
-            || dashboard.GetEndpoint(topology.Members[0].Name) is not { } node)
+        if (plan is not { HasForwarder: true, IsOnLoopback: false }
+            || dashboard.GetEndpoint(plan.Members[0].Name) is not { } node)
         {
             return;
         }
@@ -115,7 +116,7 @@ internal sealed class TopologyFormation(
             return;
         }
 
-        HostingLog.Failed(logger, topology.Name, reason);
+        HostingLog.Failed(logger, plan.Name, reason);
         await dashboard.SetStateAsync(KnownResourceStates.FailedToStart, reason).ConfigureAwait(false);
     }
 }

@@ -3,13 +3,14 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
 /// <summary>Polls a formed topology every second, publishes and logs its state, and repairs it if it doesn't recover on its own.</summary>
 internal sealed class TopologyWatcher(
-    RedisTopologyResource topology,
+    TopologyPlan plan,
     ITopologyAdministrator administrator,
     DashboardUpdater dashboard,
     MasterTracker masterTracker,
@@ -29,7 +30,7 @@ internal sealed class TopologyWatcher(
     /// </summary>
     private readonly SemaphoreSlim _publishLock = new(1, 1);
     private readonly Lock _gate = new();
-    private readonly RepairSchedule _repairs = new(topology, time);
+    private readonly RepairSchedule _repairs = new(plan.Resource, time);
     private readonly HealthChangeTracker _healthChanges = new();
     private readonly FailoverHistory _failovers = new(time);
     private TopologyDescription? _description;
@@ -114,7 +115,7 @@ internal sealed class TopologyWatcher(
                 await group.RemoveAsync(dashboard.GetEndpoint(node)!.Value, cancellationToken).ConfigureAwait(false);
             }
 
-            topology.Plan!.Membership.Leave(node);
+            plan.Membership.Leave(node);
             return node;
         },
         cancellationToken);
@@ -137,8 +138,8 @@ internal sealed class TopologyWatcher(
         }
     }
 
-    private Task<T> ChangeRolesAsync<T>(Func<Task<T>> change, CancellationToken cancellationToken) => topology.IsRetired
-        ? throw new RedisAdministrationException($"{topology.Name} was retired by a migration. Migrate data back to it first.")
+    private Task<T> ChangeRolesAsync<T>(Func<Task<T>> change, CancellationToken cancellationToken) => plan.Membership.IsRetired
+        ? throw new RedisAdministrationException($"{plan.Name} was retired by a migration. Migrate data back to it first.")
         : ChangeAsync(change, cancellationToken);
 
     private async Task<T> ChangeAsync<T>(Func<Task<T>> change, CancellationToken cancellationToken)
@@ -174,7 +175,7 @@ internal sealed class TopologyWatcher(
             masterTracker.Save();
             LogChanges(now);
             await dashboard.ShowAsync(now, getStatistics(), _failovers.Last).ConfigureAwait(false);
-            if (await NodeStates.HaveAllExitedAsync(notifications, topology, now, cancellationToken).ConfigureAwait(false))
+            if (await NodeStates.HaveAllExitedAsync(notifications, plan, now, cancellationToken).ConfigureAwait(false))
             {
                 await dashboard.SetStoppedAsync().ConfigureAwait(false);
             }
@@ -204,7 +205,7 @@ internal sealed class TopologyWatcher(
             description = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        description = topology.NeedsOperator ? SecondMasters.AddRemedy(description) : description;
+        description = plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(description) : description;
         description = NodeStatus.ReplaceAddresses(description, dashboard.Names);
         lock (_gate)
         {
@@ -213,7 +214,7 @@ internal sealed class TopologyWatcher(
             {
                 _newestPoll = pollNumber;
                 masterTracker.Observe(description, dashboard.Names);
-                Volatile.Write(ref _description, topology.IsRetired ? AsRetired(description) : description);
+                Volatile.Write(ref _description, plan.Membership.IsRetired ? AsRetired(description) : description);
             }
 
             return _description!;
@@ -241,8 +242,8 @@ internal sealed class TopologyWatcher(
     private void LogChanges(TopologyDescription now)
     {
         // Masters are missing during a failover. That is logged as a health problem rather than as a change of master.
-        var masters = NodeStatus.FormatMasters(topology, now, dashboard.Names);
-        var membership = topology.Plan!.Membership;
+        var masters = NodeStatus.FormatMasters(plan.Resource, now, dashboard.Names, plan.Membership.IsRetired);
+        var membership = plan.Membership;
         if (membership.Resize is { Shards: not null })
         {
             // Adding or removing a shard isn't a failover, and open slots aren't a problem while they're being moved.
@@ -252,17 +253,17 @@ internal sealed class TopologyWatcher(
 
         if (_failovers.Observe(masters, areComplete: now.Masters.Count >= membership.Masters) is { } before)
         {
-            HostingLog.MastersChanged(logger, topology.Name, masters, before);
+            HostingLog.MastersChanged(logger, plan.Name, masters, before);
         }
 
         switch (_healthChanges.Observe(now))
         {
             case TopologyEvent.Unhealthy:
-                HostingLog.Unhealthy(logger, topology.Name, now.ProblemText);
+                HostingLog.Unhealthy(logger, plan.Name, now.ProblemText);
                 break;
             case TopologyEvent.Recovered:
                 _lastRepairError = null;
-                HostingLog.Healthy(logger, topology.Name);
+                HostingLog.Healthy(logger, plan.Name);
                 break;
         }
     }
@@ -303,13 +304,13 @@ internal sealed class TopologyWatcher(
             await ObserveAsync(cancellationToken).ConfigureAwait(false);
             if (Description!.Health == TopologyHealth.Healthy)
             {
-                HostingLog.Repaired(logger, topology.Name);
+                HostingLog.Repaired(logger, plan.Name);
             }
         }
         catch (RedisException exception)
         {
             // A repair never discards the data of a second master. The node's problem names the command that does.
-            var second = topology.NeedsOperator ? SecondMasters.Find(Description!).FirstOrDefault() : null;
+            var second = plan.Resource.NeedsOperator ? SecondMasters.Find(Description!).FirstOrDefault() : null;
             LogRepairFailure(second?.Problem ?? NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names));
         }
         catch (OperationCanceledException) when (suspended.IsCancellationRequested)
@@ -329,7 +330,7 @@ internal sealed class TopologyWatcher(
     {
         if (failure.Message != _lastPollError)
         {
-            HostingLog.NotSeen(logger, topology.Name, failure.Message);
+            HostingLog.NotSeen(logger, plan.Name, failure.Message);
         }
 
         _lastPollError = failure.Message;
@@ -344,7 +345,7 @@ internal sealed class TopologyWatcher(
         if (reason != _lastRepairError)
         {
             _lastRepairError = reason;
-            HostingLog.NotRepaired(logger, topology.Name, reason);
+            HostingLog.NotRepaired(logger, plan.Name, reason);
         }
     }
 }

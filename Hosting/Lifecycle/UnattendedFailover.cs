@@ -2,6 +2,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Lifecycle;
@@ -18,17 +19,17 @@ internal static class UnattendedFailover
     /// is none.
     /// </summary>
     public static async Task<RedisEndpoint?> FindPrimaryAsync(
-        RedisTopologyResource topology, TopologySpecification specification, CancellationToken cancellationToken)
+        TopologyPlan plan, TopologySpecification specification, CancellationToken cancellationToken)
     {
         var administrator = TopologyAdministrator.Create(specification);
         await using (administrator.ConfigureAwait(false))
         {
             var observed = await administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
-            return observed.Masters is [var primary] ? primary : ReadSentinelFiles(topology);
+            return observed.Masters is [var primary] ? primary : ReadSentinelFiles(plan);
         }
     }
 
-    private static string[] ReadFile(IRedisNodeResource sentinel)
+    private static string[] ReadFile(TopologyPlan plan, IRedisNodeResource sentinel)
     {
         if (sentinel.Annotations.OfType<ContainerMountAnnotation>().FirstOrDefault()?.Source is { } mount)
         {
@@ -36,12 +37,12 @@ internal static class UnattendedFailover
                 mount, $"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}");
         }
 
-        var path = sentinel.Topology.Plan!.Directory.GetConfigurationPath(sentinel.Name);
+        var path = plan.Directory.GetConfigurationPath(sentinel.Name);
         return File.Exists(path) ? File.ReadAllLines(path) : [];
     }
 
-    private static RedisEndpoint? ReadSentinelFiles(RedisTopologyResource topology) => topology.Sentinels
-        .Select(sentinel => Parse(ReadFile(sentinel)))
+    private static RedisEndpoint? ReadSentinelFiles(TopologyPlan plan) => plan.Sentinels
+        .Select(sentinel => Parse(ReadFile(plan, sentinel)))
         .Where(saved => saved.Primary is not null)
         .OrderByDescending(saved => saved.Epoch)
         .FirstOrDefault().Primary;

@@ -1,26 +1,24 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Injects one fault into all topologies at once, and repeats it on each topology with the selected remedies.</summary>
-internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
+internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RunningTopology> topologies)
 {
     private const string NoReplica = "It has no replica that could take over.";
 
     private readonly Fault _fault = plan.CreateFault();
-    private readonly ConcurrentDictionary<(RedisTopologyResource, Remedy), RunView> _runs = new();
+    private readonly ConcurrentDictionary<(RunningTopology, Remedy), RunView> _runs = new();
     private readonly Dictionary<string, string> _skipReasons =
-        FindSkips(plan, topologies, services).ToDictionary(skip => skip.Name, skip => skip.Reason, StringComparer.Ordinal);
+        FindSkips(plan, topologies).ToDictionary(skip => skip.Name, skip => skip.Reason, StringComparer.Ordinal);
 
     /// <summary>Returns the topologies that an experiment would skip if it started now.</summary>
-    public static IReadOnlyList<SkippedTopology> FindSkips(
-        ExperimentPlan plan, IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services) =>
+    public static IReadOnlyList<SkippedTopology> FindSkips(ExperimentPlan plan, IReadOnlyList<RunningTopology> topologies) =>
     [
         .. from topology in topologies
-           let reason = GetSkipReason(topology, plan.CreateFault(), services)
+           let reason = GetSkipReason(topology, plan.CreateFault())
            where reason is not null
            select new SkippedTopology(topology.Name, reason),
     ];
@@ -37,14 +35,14 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
         return new ExperimentView(plan, state, _fault.ToString(), Verdict.GetHeadline(rows), rows);
     }
 
-    private static string? GetSkipReason(RedisTopologyResource topology, Fault fault, IServiceProvider services)
+    private static string? GetSkipReason(RunningTopology topology, Fault fault)
     {
-        var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        return !topology.Shape.HasReplicas ? NoReplica
-            : topology.StartProblem is { } problem ? $"It can't run on this machine: {problem.TrimEnd('.')}."
+        var controller = topology.Controller;
+        return !topology.Plan.Shape.HasReplicas ? NoReplica
+            : topology.Plan.Decision.Error is { } problem ? $"It can't run on this machine: {problem.TrimEnd('.')}."
             : fault.Definition.Network is not null && controller.Faults.UnavailableReason is { } reason ? reason
-            : topology.IsRetired ? "It was retired by a migration."
-            : topology.Plan?.Membership.Resize is not null ? "It's being resized."
+            : topology.Plan.Membership.IsRetired ? "It was retired by a migration."
+            : topology.Plan.Membership.Resize is not null ? "It's being resized."
             : controller.Faults.Active.Count > 0 ? "It already has an injected fault. Heal it first."
             : controller.Description is not { } description ? "It isn't running."
             : description.Health != TopologyHealth.Healthy ? $"It isn't healthy: {description.ProblemText.TrimEnd('.')}."
@@ -52,28 +50,29 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RedisTopolog
             : null;
     }
 
-    private ExperimentRow GetRow(RedisTopologyResource topology)
+    private ExperimentRow GetRow(RunningTopology topology)
     {
         if (_skipReasons.TryGetValue(topology.Name, out var reason))
         {
             return new ExperimentRow(topology.Name, [], reason);
         }
 
-        RunView[] runs = [.. plan.GetRuns(topology).Select(remedy => _runs.GetValueOrDefault((topology, remedy)) ?? new RunView(remedy))];
-        return new ExperimentRow(topology.Name, runs, Explanation.Create(plan.Fault, topology.LiveProfile, runs));
+        RunView[] runs =
+            [.. plan.GetRuns(topology.Resource).Select(remedy => _runs.GetValueOrDefault((topology, remedy)) ?? new RunView(remedy))];
+        return new ExperimentRow(topology.Name, runs, Explanation.Create(plan.Fault, topology.Resource.LiveProfile, runs));
     }
 
-    private async Task RunAsync(RedisTopologyResource topology, CancellationToken canceled, CancellationToken stopping)
+    private async Task RunAsync(RunningTopology topology, CancellationToken canceled, CancellationToken stopping)
     {
-        var controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        foreach (var remedy in plan.GetRuns(topology))
+        var controller = topology.Controller;
+        foreach (var remedy in plan.GetRuns(topology.Resource))
         {
             var key = (topology, remedy);
             _runs[key] = new RunView(remedy) { State = RunState.Running };
             try
             {
                 canceled.ThrowIfCancellationRequested();
-                _runs[key] = await new ExperimentRun(topology, services, _fault, remedy)
+                _runs[key] = await new ExperimentRun(topology, _fault, remedy)
                     .RunAsync(snapshot => _runs[key] = RunView.Create(remedy, snapshot), canceled, stopping).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (canceled.IsCancellationRequested)

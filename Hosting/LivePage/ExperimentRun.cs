@@ -1,12 +1,12 @@
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Runs the write checker once on one topology, with a RedisLib writer that appends IDs to a list, and then cleans up.</summary>
-internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProvider services, Fault fault, Remedy remedy)
+internal sealed class ExperimentRun(RunningTopology topology, Fault fault, Remedy remedy)
 {
     public const string KeyPrefix = "redis-topologies:experiment:";
     public const string WriteCommand = "RPUSH";
@@ -22,9 +22,9 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
     /// </summary>
     private static readonly TimeSpan PersistentRecoveryTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly TopologyController _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
+    private readonly TopologyController _controller = topology.Controller;
     private readonly string _key = $"{KeyPrefix}{Guid.NewGuid():N}";
-    private readonly string[] _dataNodes = [.. topology.Members.Where(node => !node.IsSentinel).Select(node => node.Name)];
+    private readonly string[] _dataNodes = [.. topology.Plan.DataMembers];
 
     /// <summary>Runs the check and returns its result.</summary>
     /// <param name="progress">Receives snapshots of the running check.</param>
@@ -35,8 +35,8 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
         // Persistent nodes outlive the AppHost, so they must not be left paused or with two masters. Other nodes are about to stop.
         using var abandoned = new CancellationTokenSource();
         using var registration = stopping.Register(
-            () => abandoned.CancelAfter(topology.Plan!.IsPersistent ? PersistentRecoveryTimeout : TimeSpan.Zero));
-        var minReplicas = new TemporaryMinReplicas(_dataNodes, _controller, services.GetRequiredService<ResourceNotificationService>());
+            () => abandoned.CancelAfter(topology.Plan.IsPersistent ? PersistentRecoveryTimeout : TimeSpan.Zero));
+        var minReplicas = new TemporaryMinReplicas(_dataNodes, _controller, topology.Services.Notifications);
         try
         {
             await (remedy == Remedy.MinReplicas ? minReplicas.ApplyAsync(canceled) : Task.CompletedTask).ConfigureAwait(false);
@@ -49,7 +49,7 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
                 {
                     TargetRole = _controller.GetNodeDescription(report.Target!)?.Role,
                     Settings = Array.Find(settings, reply => reply.Node == report.Target) is { } target
-                        ? ServerSettings.Parse(target, topology.Settings)
+                        ? ServerSettings.Parse(target, topology.Resource.Settings)
                         : null,
                 };
             }
@@ -58,7 +58,7 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
         {
             try
             {
-                await minReplicas.RestoreAsync(services.GetService<TimeProvider>() ?? TimeProvider.System, stopping).ConfigureAwait(false);
+                await minReplicas.RestoreAsync(topology.Services.Time, stopping).ConfigureAwait(false);
             }
             finally
             {
@@ -69,11 +69,8 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
 
     private async Task<RedisOptions> GetOptionsAsync(CancellationToken cancellationToken)
     {
-        var connectionString = await topology.ConnectionStringExpression.GetValueAsync(cancellationToken).ConfigureAwait(false);
-        return RedisConnectionString.Parse(topology.Mode, connectionString ?? string.Empty) with
+        return await topology.GetClientOptionsAsync(cancellationToken).ConfigureAwait(false) with
         {
-            Name = topology.Name,
-            Tls = topology.Tls,
             ReadFrom = ReadPreference.Master,
             WaitForReplicas = remedy == Remedy.Wait ? 1 : 0,
         };
@@ -86,7 +83,7 @@ internal sealed class ExperimentRun(RedisTopologyResource topology, IServiceProv
             [RedisCommand.Create(WriteCommand, _key, 0), RedisCommand.Create("EXPIRE", _key, (long)KeyLifetime.TotalSeconds)],
             isRepeatable: true,
             canceled).ConfigureAwait(false);
-        return await new FaultRunner(services, topology).CheckWritesAsync(
+        return await new FaultRunner(topology).CheckWritesAsync(
             fault.ForKey(_key),
             id => connection.ExecuteAsync(RedisCommand.Create(WriteCommand, _key, id), canceled).AsTask(),
             async () =>

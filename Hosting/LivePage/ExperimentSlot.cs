@@ -1,13 +1,13 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Runs one experiment at a time, keeps the last result, and cancels an experiment that no page is watching.</summary>
 /// <param name="topologies">The topologies.</param>
-/// <param name="services">The services of the application.</param>
+/// <param name="time">The clock.</param>
 /// <param name="isWatched">Returns whether a page is connected.</param>
-internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services, Func<bool> isWatched)
+internal sealed class ExperimentSlot(IReadOnlyList<RunningTopology> topologies, TimeProvider time, Func<bool> isWatched)
 {
     /// <summary>The time without a connected page after which an experiment is canceled. It is long enough to reload the page.</summary>
     private static readonly TimeSpan UnwatchedTimeout = TimeSpan.FromSeconds(3);
@@ -16,7 +16,6 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
-    private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private Experiment? _experiment;
     private volatile bool _isCanceled;
 
@@ -47,7 +46,7 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
         lock (_gate)
         {
             var faults = Completion.IsCompleted ? Enum.GetValues<ExperimentFault>() : [];
-            return faults.ToDictionary(fault => fault, fault => Experiment.FindSkips(new ExperimentPlan(fault, []), topologies, services));
+            return faults.ToDictionary(fault => fault, fault => Experiment.FindSkips(new ExperimentPlan(fault, []), topologies));
         }
     }
 
@@ -75,7 +74,7 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
                 return ApiResponse.Error(StatusCodes.Status409Conflict, "An experiment is already running. Wait for it, or cancel it.");
             }
 
-            (_experiment, _isCanceled) = (new Experiment(plan, topologies, services), false);
+            (_experiment, _isCanceled) = (new Experiment(plan, topologies), false);
             Completion = RunAsync(_experiment, stopping);
             return ApiResponse.Ok(new { });
         }
@@ -94,16 +93,16 @@ internal sealed class ExperimentSlot(IReadOnlyList<RedisTopologyResource> topolo
     {
         using var canceled = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var running = experiment.RunAsync(canceled.Token, stopping);
-        for (var watchedAt = _time.GetTimestamp(); !running.IsCompleted;)
+        for (var watchedAt = time.GetTimestamp(); !running.IsCompleted;)
         {
-            watchedAt = isWatched() ? _time.GetTimestamp() : watchedAt;
-            if (_isCanceled || _time.GetElapsedTime(watchedAt) > UnwatchedTimeout)
+            watchedAt = isWatched() ? time.GetTimestamp() : watchedAt;
+            if (_isCanceled || time.GetElapsedTime(watchedAt) > UnwatchedTimeout)
             {
                 _isCanceled = true;
                 await canceled.CancelAsync().ConfigureAwait(false);
             }
 
-            await running.WaitAsync(CheckInterval, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await running.WaitAsync(CheckInterval, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -13,11 +14,11 @@ internal sealed class LivePageApi : IAsyncDisposable
     private readonly StateFeed _feed;
     private readonly ExperimentSlot _experiments;
 
-    public LivePageApi(IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
+    public LivePageApi(IReadOnlyList<RunningTopology> topologies, AppHostServices services)
     {
         _commands = new PageCommands(topologies, services);
-        _feed = new StateFeed(topologies, services);
-        _experiments = new ExperimentSlot(topologies, services, () => _feed.Streams > 0);
+        _feed = new StateFeed(topologies, services.Time);
+        _experiments = new ExperimentSlot(topologies, services.Time, () => _feed.Streams > 0);
     }
 
     public async Task HandleAsync(HttpContext context)

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -55,7 +56,7 @@ internal sealed class LivePageServer : IHttpApplication<HttpContext>, IAsyncDisp
     /// <summary>Starts a server for the specified topologies.</summary>
     /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<LivePageServer> StartAsync(
-        int port, IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
+        int port, IReadOnlyList<RunningTopology> topologies, AppHostServices services)
     {
         var server = new LivePageServer(port, new LivePageApi(topologies, services));
         try

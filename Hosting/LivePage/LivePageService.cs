@@ -1,18 +1,14 @@
 using System.Net.Sockets;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Serves the live page for the lifetime of the AppHost, and links to it from every topology in the dashboard.</summary>
-internal sealed partial class LivePageService(
-    IServiceProvider services,
-    DistributedApplicationModel model,
-    DistributedApplicationOptions options,
-    IConfiguration configuration,
-    ILoggerFactory loggers) : IHostedLifecycleService, IAsyncDisposable
+internal sealed partial class LivePageService(RunningTopologies topologies, AppHostServices services, DistributedApplicationOptions options)
+    : IHostedLifecycleService, IAsyncDisposable
 {
     public const string LinkText = "Live view";
 
@@ -21,17 +17,16 @@ internal sealed partial class LivePageService(
     /// <summary>Starts the server in the background, so that it doesn't delay the orchestrator.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        var settings = LivePageSettings.Read(configuration, hasDashboard: !options.DisableDashboard);
+        var settings = LivePageSettings.Read(services.Configuration, hasDashboard: !options.DisableDashboard);
         if (!settings.IsEnabled)
         {
             return Task.CompletedTask;
         }
 
-        var topologies = model.Resources.OfType<RedisTopologyResource>().ToArray();
-        var starting = _server = Task.Run(() => TryStartAsync(settings, topologies), CancellationToken.None);
-        foreach (var topology in topologies)
+        var starting = _server = Task.Run(() => TryStartAsync(settings), CancellationToken.None);
+        foreach (var topology in topologies.All)
         {
-            topology.Annotations.Add(new ResourceUrlsCallbackAnnotation(async context =>
+            topology.Resource.Annotations.Add(new ResourceUrlsCallbackAnnotation(async context =>
             {
                 if (await starting.ConfigureAwait(false) is { } server && !context.Urls.Exists(url => url.Url == server.Url))
                 {
@@ -67,15 +62,15 @@ internal sealed partial class LivePageService(
     private static partial void LogNotStarted(ILogger logger, string reason);
 
     /// <summary>Starts the server. Returns null if it can't listen, because the application works without the page.</summary>
-    private async Task<LivePageServer?> TryStartAsync(LivePageSettings settings, RedisTopologyResource[] topologies)
+    private async Task<LivePageServer?> TryStartAsync(LivePageSettings settings)
     {
         try
         {
-            return await LivePageServer.StartAsync(settings.Port ?? FreePorts.Take(1)[0], topologies, services).ConfigureAwait(false);
+            return await LivePageServer.StartAsync(settings.Port ?? FreePorts.Take(1)[0], topologies.All, services).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IOException or SocketException or DistributedApplicationException)
         {
-            LogNotStarted(loggers.CreateLogger(HostingLog.Category), $"{failure.Message.TrimEnd('.')}.");
+            LogNotStarted(services.Loggers.CreateLogger(HostingLog.Category), $"{failure.Message.TrimEnd('.')}.");
             return null;
         }
     }

@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Lists and runs the Aspire commands of the topologies and their nodes. Other resources aren't accessible.</summary>
-internal sealed class PageCommands(IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
+internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, AppHostServices services)
 {
     public ApiResponse List(string name) => Find(name) is not { } resource
         ? NotFound(name)
@@ -46,12 +47,11 @@ internal sealed class PageCommands(IReadOnlyList<RedisTopologyResource> topologi
         }
 
         var arguments = new InteractionInputCollection([.. command.Arguments.Select(input => WithValue(input, values))]);
-        var result = await services.GetRequiredService<ResourceCommandService>()
-            .ExecuteCommandAsync(resource, commandName, arguments, cancellationToken).ConfigureAwait(false);
+        var result = await services.Commands.ExecuteCommandAsync(resource, commandName, arguments, cancellationToken).ConfigureAwait(false);
         return ApiResponse.Ok(new
         {
             result.Success,
-            CommandFailures.EnsureMessage(result, commandName, resource).Message,
+            CommandMessages.EnsureMessage(result, commandName, resource).Message,
             Details = result.Data?.Value,
         });
     }
@@ -72,13 +72,14 @@ internal sealed class PageCommands(IReadOnlyList<RedisTopologyResource> topologi
         Value = values.GetValueOrDefault(input.Name) ?? input.Value,
     };
 
-    private IResource? Find(string name) =>
-        topologies.SelectMany(topology => topology.Nodes.Prepend<IResource>(topology)).FirstOrDefault(resource => resource.Name == name);
+    private IResource? Find(string name) => topologies
+        .SelectMany(topology => topology.Plan.Nodes.Prepend<IResource>(topology.Resource))
+        .FirstOrDefault(resource => resource.Name == name);
 
     /// <summary>Returns the commands that the dashboard shows, except for the REPL, which needs the dashboard's terminal.</summary>
     private IEnumerable<ResourceCommandSnapshot> GetCommands(IResource resource) =>
-        services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(resource.Name, out var current)
-            ? current.Snapshot.Commands.Where(command => command.State != ResourceCommandState.Hidden
+        services.GetState(resource.Name) is { } state
+            ? state.Commands.Where(command => command.State != ResourceCommandState.Hidden
                 && command.Visibility.HasFlag(ResourceCommandVisibility.UI)
                 && command.Name != ReplCommand.Name)
             : [];

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.LivePage;
 /// All pages share one set of node connections, which exists only while a page is connected. Nothing is queued: a slow page skips to the
 /// latest state.
 /// </remarks>
-internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies, IServiceProvider services)
+internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeProvider time)
 {
     /// <summary>The maximum number of connected pages. Browsers open six connections to a server, and commands need one.</summary>
     public const int MaxStreams = 5;
@@ -21,7 +21,6 @@ internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies,
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
     private TopologyMonitor[] _monitors = [];
     private int _streams;
 
@@ -58,8 +57,8 @@ internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies,
     private async Task WriteChangesAsync(
         HttpResponse response, TopologyMonitor[] monitors, ExperimentSlot experiments, CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, _time);
-        var (sent, sentAt) = (Array.Empty<string>(), _time.GetTimestamp());
+        using var timer = new PeriodicTimer(Interval, time);
+        var (sent, sentAt) = (Array.Empty<string>(), time.GetTimestamp());
         do
         {
             var views = await Task.WhenAll(monitors.Select(monitor => monitor.ObserveAsync(cancellationToken))).ConfigureAwait(false);
@@ -72,10 +71,10 @@ internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies,
             ];
             var lines = Array.ConvertAll(messages, message => JsonSerializer.Serialize(message, ApiResponse.Json));
             var changes = string.Join('\n', lines.Except(sent));
-            if (changes.Length > 0 || _time.GetElapsedTime(sentAt) >= HeartbeatInterval)
+            if (changes.Length > 0 || time.GetElapsedTime(sentAt) >= HeartbeatInterval)
             {
                 await response.WriteAsync($"{changes}\n", cancellationToken).ConfigureAwait(false);
-                (sent, sentAt) = (lines, _time.GetTimestamp());
+                (sent, sentAt) = (lines, time.GetTimestamp());
             }
         }
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
@@ -90,7 +89,7 @@ internal sealed class StateFeed(IReadOnlyList<RedisTopologyResource> topologies,
                 return null;
             }
 
-            _monitors = _streams == 0 ? [.. topologies.Select(topology => new TopologyMonitor(topology, services, _time))] : _monitors;
+            _monitors = _streams == 0 ? [.. topologies.Select(topology => new TopologyMonitor(topology))] : _monitors;
             _streams++;
             return _monitors;
         }

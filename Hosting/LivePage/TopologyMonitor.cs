@@ -1,7 +1,7 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -10,39 +10,28 @@ namespace RedisTopologies.Hosting.LivePage;
 /// Resource states, health and faults come from the same sources as in the dashboard. Only the roles are queried here, because the
 /// watcher polls too slowly and reports the topology's view of a node rather than the node's own.
 /// </remarks>
-internal sealed class TopologyMonitor : IAsyncDisposable
+internal sealed class TopologyMonitor(RunningTopology topology) : IAsyncDisposable
 {
     /// <summary>The time to wait for fresh replies. A later reply is used by the next observation, so one node delays no other.</summary>
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMilliseconds(40);
 
-    private readonly RedisTopologyResource _topology;
-    private readonly TopologyController _controller;
-    private readonly ResourceNotificationService _notifications;
-    private readonly TimeProvider _time;
-    private readonly NodeProbe[] _probes;
-
-    public TopologyMonitor(RedisTopologyResource topology, IServiceProvider services, TimeProvider time)
-    {
-        (_topology, _time) = (topology, time);
-        _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-        _notifications = services.GetRequiredService<ResourceNotificationService>();
-        _probes = [.. topology.Nodes.Select(node => new NodeProbe(node, _controller, time))];
-    }
+    private readonly NodeProbe[] _probes =
+        [.. topology.Plan.Nodes.Select(node => new NodeProbe(node, topology.Controller, topology.Services.Time))];
 
     public async Task<TopologyView> ObserveAsync(CancellationToken cancellationToken)
     {
         var running = _probes.Where(probe =>
             GetSnapshot(probe.Node) is { } node && NodeStates.IsRunning(node.State?.Text) && !NodeCommands.IsPaused(node));
-        await Task.WhenAll(running.Select(probe => probe.RefreshAsync())).WaitAsync(ReplyWait, _time, cancellationToken)
+        await Task.WhenAll(running.Select(probe => probe.RefreshAsync())).WaitAsync(ReplyWait, topology.Services.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var snapshot = GetSnapshot(_topology);
+        var snapshot = GetSnapshot(topology.Resource);
         return TopologyView.Create(
-            _topology,
+            topology.Plan,
             snapshot?.State?.Text,
             snapshot is null ? null : NodeCommands.GetProperty(snapshot, NodeStatus.TopologyProperty),
-            _controller.Description,
+            topology.Controller.Description,
             [.. _probes.Select(Observe)],
-            _controller.Faults.GetFaults(node: null));
+            topology.Controller.Faults.GetFaults(node: null));
     }
 
     public async ValueTask DisposeAsync() =>
@@ -52,7 +41,7 @@ internal sealed class TopologyMonitor : IAsyncDisposable
     {
         var snapshot = GetSnapshot(probe.Node);
         var state = snapshot?.State?.Text;
-        var status = !NodeStates.IsRunning(state) && !_topology.Plan!.Membership.Includes(probe.Node.Name) ? NodeCondition.Spare
+        var status = !NodeStates.IsRunning(state) && !topology.Plan.Membership.Includes(probe.Node.Name) ? NodeCondition.Spare
             : NodeStates.HasExited(state) || state == KnownResourceStates.NotStarted ? NodeCondition.Stopped
             : !NodeStates.IsRunning(state) ? (state == KnownResourceStates.Stopping ? NodeCondition.Stopped : NodeCondition.Starting)
             : NodeCommands.IsPaused(snapshot!) ? NodeCondition.Paused
@@ -63,6 +52,5 @@ internal sealed class TopologyMonitor : IAsyncDisposable
         };
     }
 
-    private CustomResourceSnapshot? GetSnapshot(IResource resource) =>
-        _notifications.TryGetCurrentState(resource.Name, out var current) ? current.Snapshot : null;
+    private CustomResourceSnapshot? GetSnapshot(IResource resource) => topology.Services.GetState(resource.Name);
 }

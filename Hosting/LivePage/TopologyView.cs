@@ -3,6 +3,7 @@ using RedisLib.Administration;
 using RedisLib.Slots;
 using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -27,14 +28,14 @@ internal sealed record TopologyView(
     public string? RestartRisk { get; init; }
 
     /// <summary>Combines the observations of a topology.</summary>
-    /// <param name="topology">The topology.</param>
+    /// <param name="plan">The plan of the topology.</param>
     /// <param name="state">The topology's resource state.</param>
     /// <param name="summary">The topology's summary in the dashboard, which contains the reason if it failed to start.</param>
     /// <param name="description">The watcher's latest observation, which can be a second older than the nodes'.</param>
     /// <param name="nodes">The observations of the nodes.</param>
     /// <param name="faults">The active faults.</param>
     public static TopologyView Create(
-        RedisTopologyResource topology,
+        TopologyPlan plan,
         string? state,
         string? summary,
         TopologyDescription? description,
@@ -50,24 +51,24 @@ internal sealed record TopologyView(
             _ when state == KnownResourceStates.FailedToStart => ("Failed to start", Severity.Error, summary),
             _ when !NodeStates.IsRunning(state) =>
                 (state is null || state == KnownResourceStates.NotStarted ? "Not started" : state, Severity.Neutral, null),
-            not TopologyHealth.Unhealthy when topology.Plan!.Membership.ResizeStatus is { } step => ("Resizing", Severity.Neutral, step),
-            _ when primaries > topology.Plan!.Membership.Masters => ($"{primaries} {topology.RoleNames.Master}s", Severity.Error, problem),
+            not TopologyHealth.Unhealthy when plan.Membership.ResizeStatus is { } step => ("Resizing", Severity.Neutral, step),
+            _ when primaries > plan.Membership.Masters => ($"{primaries} {plan.Resource.RoleNames.Master}s", Severity.Error, problem),
             TopologyHealth.Healthy when !isImpaired => ("Healthy", Severity.Success, null),
             TopologyHealth.Healthy or TopologyHealth.Degraded => ("Degraded", Severity.Warning, problem),
             _ => ("Unhealthy", Severity.Error, problem),
         };
-        var membership = topology.Plan?.Membership;
-        var hasReplicas = membership is null || membership.Members.Count - topology.Shape.Sentinels > membership.Masters;
+        var membership = plan.Membership;
+        var hasReplicas = membership.Members.Count - plan.Shape.Sentinels > membership.Masters;
         var lacksAppendOnlyFile = nodes.Any(node => node.Report is { LacksAppendOnlyFile: true })
-            || (topology.LiveProfile.IsAsynchronous && ServerSettings.DisablesAppendOnlyFile(topology.Settings));
+            || (plan.Resource.LiveProfile.IsAsynchronous && ServerSettings.DisablesAppendOnlyFile(plan.Resource.Settings));
         return new TopologyView(
-            topology.Name,
-            hasReplicas ? topology.LiveProfile.Tagline : "No replicas, no failover",
+            plan.Name,
+            hasReplicas ? plan.Resource.LiveProfile.Tagline : "No replicas, no failover",
             status,
             severity,
             reason,
             [.. faults.Select(fault => fault.Description)],
-            [.. nodes.Select(node => NodeView.Create(node, nodes, faults, topology.LiveProfile))])
+            [.. nodes.Select(node => NodeView.Create(node, nodes, faults, plan.Resource.LiveProfile))])
         {
             RestartRisk = lacksAppendOnlyFile
                 ? "It has no append-only file (appendonly no). If the primary restarts before a replica takes over, it has at most its "

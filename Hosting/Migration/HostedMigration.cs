@@ -1,11 +1,11 @@
 using System.Net;
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration.Migration;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Forwarding;
-using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Migration;
@@ -13,25 +13,26 @@ namespace RedisTopologies.Hosting.Migration;
 /// <summary>
 /// Runs a <see cref="RedisMigration"/> between two resources and prevents the AppHost from making the retired resource writable again.
 /// </summary>
-internal sealed class HostedMigration(IResourceWithConnectionString origin, RedisTopologyResource target) : IResourceAnnotation
+/// <param name="source">The source of the migration.</param>
+/// <param name="sourcePlan">The plan of the source, or null if it isn't a topology.</param>
+/// <param name="topology">The target of the migration.</param>
+/// <param name="gateway">The gateway through which containers reach servers on the host.</param>
+internal sealed class HostedMigration(
+    IResourceWithConnectionString source, TopologyPlan? sourcePlan, RunningTopology topology, Gateway gateway)
 {
     private bool _isRunning;
 
-    /// <summary>
-    /// Gets the source of the migration. It is resolved on each access because an <c>AddRedis</c> resource can be converted to a topology
-    /// after the migration is declared.
-    /// </summary>
-    public IResourceWithConnectionString Source => RedisHandle.GetTopology(origin) ?? origin;
+    private RedisTopologyResource Target => topology.Resource;
 
     /// <summary>
     /// Gets the path of the marker file that records that the source is retired. It is stored with the target's data so that both have the
     /// same lifetime.
     /// </summary>
-    private string RecordPath => Path.Combine(target.Plan!.Directory.Path, $"migrated-from-{Source.Name}");
+    private string RecordPath => Path.Combine(topology.Plan.Directory.Path, $"migrated-from-{source.Name}");
 
-    public Task<ExecuteCommandResult> MigrateInAsync(ExecuteCommandContext context) => ExecuteAsync(context, Source, MigrateAsync);
+    public Task<ExecuteCommandResult> MigrateInAsync(ExecuteCommandContext context) => ExecuteAsync(context, source, MigrateAsync);
 
-    public Task<ExecuteCommandResult> MigrateBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, target, MigrateAsync);
+    public Task<ExecuteCommandResult> MigrateBackAsync(ExecuteCommandContext context) => ExecuteAsync(context, Target, MigrateAsync);
 
     public Task<ExecuteCommandResult> CancelAsync(ExecuteCommandContext context) => ExecuteAsync(context, from: null, CancelAsync);
 
@@ -45,8 +46,8 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     {
         if (File.Exists(RecordPath) && !Volatile.Read(ref _isRunning))
         {
-            Record(Source, isRetired: true);
-            await RedisMigration.RetireAsync(await GetOptionsAsync(Source, cancellationToken).ConfigureAwait(false), cancellationToken)
+            Record(source, isRetired: true);
+            await RedisMigration.RetireAsync(await GetOptionsAsync(source, cancellationToken).ConfigureAwait(false), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -54,8 +55,9 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private static bool IsLocal(RedisEndpoint endpoint) =>
         endpoint.Host == KeyPair.Host || (IPAddress.TryParse(endpoint.Host, out var address) && IPAddress.IsLoopback(address));
 
-    private static bool IsInContainers(IResource side) =>
-        side is ContainerResource or RedisTopologyResource { Plan.Decision.IsContainer: true };
+    private TopologyPlan? GetPlan(IResource side) => side == Target ? topology.Plan : sourcePlan;
+
+    private bool IsInContainers(IResource side) => side is ContainerResource || GetPlan(side) is { Decision.IsContainer: true };
 
     /// <summary>
     /// Runs a command on the migration whose source is <paramref name="from"/>, or on the unfinished migration if it is null.
@@ -65,12 +67,12 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     {
         if (Interlocked.Exchange(ref _isRunning, value: true))
         {
-            return CommandResults.Failure($"A migration is already in progress. See the details and console log of {target.Name}.");
+            return CommandResults.Failure($"A migration is already in progress. See the details and console log of {Target.Name}.");
         }
 
         try
         {
-            var progress = new ProgressProperty(context.Services.GetRequiredService<ResourceNotificationService>(), target);
+            var progress = new ProgressProperty(topology.Services.Notifications, Target);
             await using var shown = progress.ConfigureAwait(false);
             var run = await OpenAsync(context, from ?? await FindUnfinishedSourceAsync(context).ConfigureAwait(false), progress)
                 .ConfigureAwait(false);
@@ -91,27 +93,25 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private async Task<MigrationContext> OpenAsync(
         ExecuteCommandContext context, IResourceWithConnectionString from, ProgressProperty? progress)
     {
-        var to = from == target ? Source : target;
-        var gatewayPorts = IsInContainers(to)
-            ? await context.Services.GetRequiredService<Gateway>().StartAsync(context.CancellationToken).ConfigureAwait(false)
-            : null;
+        var to = from == Target ? source : Target;
+        var gatewayPorts = IsInContainers(to) ? await gateway.StartAsync(context.CancellationToken).ConfigureAwait(false) : null;
         var options = new MigrationOptions
         {
             Source = await GetOptionsAsync(from, context.CancellationToken).ConfigureAwait(false),
             Target = await GetOptionsAsync(to, context.CancellationToken).ConfigureAwait(false),
             AddressForTarget = server => gatewayPorts is null || !IsLocal(server) ? server : server with
             {
-                Host = gatewayPorts.Contains(server.Port) ? target.Plan!.GatewayHost : AnnounceAddresses.ContainerHost,
+                Host = gatewayPorts.Contains(server.Port) ? topology.Plan.GatewayHost : AnnounceAddresses.ContainerHost,
             },
             Progress = progress,
         };
-        var logger = context.Services.GetRequiredService<ResourceLoggerService>().GetLogger(target);
+        var logger = topology.Services.ResourceLoggers.GetLogger(Target);
         return new MigrationContext(new RedisMigration(options, logger), from, to);
     }
 
     private async Task<IResourceWithConnectionString> FindUnfinishedSourceAsync(ExecuteCommandContext context)
     {
-        foreach (var from in new[] { Source, target })
+        foreach (var from in new[] { source, Target })
         {
             var migration = (await OpenAsync(context, from, progress: null).ConfigureAwait(false)).Migration;
             await using var closing = migration.ConfigureAwait(false);
@@ -122,14 +122,14 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
             }
         }
 
-        throw new RedisAdministrationException($"There is no unfinished migration between {Source.Name} and {target.Name}.");
+        throw new RedisAdministrationException($"There is no unfinished migration between {source.Name} and {Target.Name}.");
     }
 
     private async Task<string> MigrateAsync(MigrationContext run, CancellationToken cancellationToken)
     {
         var (migration, from, to) = run;
         var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
-        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == Source && !File.Exists(RecordPath))
+        if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == source && !File.Exists(RecordPath))
         {
             // A target without a data directory starts empty, in which case the source has the only copy of the data.
             throw new RedisAdministrationException(
@@ -211,17 +211,17 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
     private void Record(IResource side, bool isRetired)
     {
         // Skip Raft groups, which store their role in the Raft log.
-        if (side is RedisTopologyResource { PersistsRoles: false } topology)
+        if (GetPlan(side) is { Resource.PersistsRoles: false } plan)
         {
-            topology.IsRetired = isRetired;
+            plan.Membership.IsRetired = isRetired;
         }
 
-        if (side == Source && isRetired)
+        if (side == source && isRetired)
         {
-            PrivateFiles.CreateDirectory(target.Plan!.Directory.Path);
-            PrivateFiles.Write(RecordPath, $"The AppHost keeps {Source.Name} read-only while this file exists.\n");
+            PrivateFiles.CreateDirectory(topology.Plan.Directory.Path);
+            PrivateFiles.Write(RecordPath, $"The AppHost keeps {source.Name} read-only while this file exists.\n");
         }
-        else if (side == Source && File.Exists(RecordPath))
+        else if (side == source && File.Exists(RecordPath))
         {
             File.Delete(RecordPath);
         }
@@ -229,13 +229,13 @@ internal sealed class HostedMigration(IResourceWithConnectionString origin, Redi
 
     private async Task<RedisOptions> GetOptionsAsync(IResourceWithConnectionString side, CancellationToken cancellationToken)
     {
-        var topology = side as RedisTopologyResource;
+        var plan = GetPlan(side);
         var text = await side.GetConnectionStringAsync(cancellationToken).ConfigureAwait(false);
 
         // For a resource that isn't a topology, the migration queries the servers to detect Raft, Sentinel or Cluster mode.
-        var options = RedisConnectionString.Parse(topology?.Mode ?? default, text ?? string.Empty, $"ConnectionStrings:{side.Name}");
-        var tls = topology?.Tls ?? options.Tls;
-        if (tls is not null && side is ContainerResource && target.FindDeveloperCertificate() is { } certificate)
+        var options = RedisConnectionString.Parse(plan?.Resource.Mode ?? default, text ?? string.Empty, $"ConnectionStrings:{side.Name}");
+        var tls = plan?.Tls?.Client ?? options.Tls;
+        if (tls is not null && side is ContainerResource && Target.FindDeveloperCertificate() is { } certificate)
         {
             tls = tls with { Authority = certificate.Certificate };
         }

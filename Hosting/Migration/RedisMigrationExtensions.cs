@@ -1,5 +1,3 @@
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Migration;
 
 namespace Aspire.Hosting;
@@ -33,7 +31,7 @@ public static class RedisMigrationExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(source);
         var (from, to) = (source.Resource.Name, builder.Resource.Name);
-        if (from == to || builder.Resource.HasAnnotationOfType<HostedMigration>())
+        if (from == to || builder.Resource.HasAnnotationOfType<MigrationSourceAnnotation>())
         {
             throw new DistributedApplicationException($"{to}: call {nameof(WithMigrationFrom)} only once, with a different resource.");
         }
@@ -44,47 +42,10 @@ public static class RedisMigrationExtensions
             ConfigureApps(start.Model, from, to);
             return Task.CompletedTask;
         });
-        if (application.ExecutionContext.IsPublishMode)
-        {
-            return builder;
-        }
-
-        var migration = new HostedMigration(source.Resource, builder.Resource);
-        application.OnBeforeStart((_, _) =>
-        {
-            builder.Resource.MigrationPartner = RedisHandle.GetTopology(source.Resource);
-            builder.Resource.MigrationPartner?.MigrationPartner = builder.Resource;
-            return Task.CompletedTask;
-        });
-        source.OnResourceReady((_, _, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
-        builder.AddCommand("migrate-in", $"Migrate from {from}", migration.MigrateInAsync, Options(from, to, "ArrowImport"));
-        builder.AddCommand("migrate-back", $"Migrate back to {from}", migration.MigrateBackAsync, Options(to, from, "ArrowExport"));
-        builder.AddCommand("migrate-cancel", "Cancel unfinished migration", migration.CancelAsync, new()
-        {
-            Description = "Cancels an unfinished migration. The source accepts writes, and the target stays read-only.",
-            ConfirmationMessage = "Continue with the data in the source? The next migration will replace the data in the target.",
-            IconName = "ArrowUndo",
-            UpdateState = TopologyCommands.WhenServing,
-        });
-        builder.AddCommand("migrate-keep-copy", "Finish migration with the copy", migration.KeepCopyAsync, new()
-        {
-            Description = "Completes a migration using the data already copied to the target, after the source has restarted.",
-            ConfirmationMessage = "Continue with the data in the target? It doesn't include writes made since the source restarted.",
-            IconName = "Checkmark",
-            UpdateState = TopologyCommands.WhenServing,
-        });
-        return builder.WithAnnotation(migration);
+        return application.ExecutionContext.IsPublishMode
+            ? builder
+            : builder.WithAnnotation(new MigrationSourceAnnotation(source.Resource));
     }
-
-    private static CommandOptions Options(string from, string to, string icon) => new()
-    {
-        Description = $"Copies the data of {from} to {to} while apps keep running, then switches writes with a sub-second pause. "
-            + "The resource's details and console log show the progress.",
-        ConfirmationMessage = $"Migrate the data from {from} to {to}? {from} will become read-only. "
-            + $"Any data that an earlier migration left in {to} will be replaced.",
-        IconName = icon,
-        UpdateState = TopologyCommands.WhenServing,
-    };
 
     /// <summary>
     /// Adds the <c>MigrationTarget</c> setting to apps that already have both connection strings, so that no app gains access to an

@@ -1,16 +1,14 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Resizing;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
@@ -21,11 +19,11 @@ public static partial class RedisTopologyBuilderExtensions
     /// <summary>The Aspire configuration key that makes the AppHost wait for all of its resources to stop before it exits.</summary>
     private const string WaitForCleanup = "DcpPublisher:WaitForResourceCleanup";
 
-    /// <summary>Adds a topology of any type to the application, along with its nodes, commands and health checks.</summary>
+    /// <summary>Adds a topology of any type to the application, for running or for publishing.</summary>
     private static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
-        builder.Services.TryAddEventingSubscriber<TopologyPreparation>();
+        builder.Services.TryAddEventingSubscriber<HandleCompletion>();
         var resource = builder.ExecutionContext.IsPublishMode
             ? PublishModeRegistration.Add(builder, topology)
             : AddForRun(builder, topology);
@@ -40,22 +38,11 @@ public static partial class RedisTopologyBuilderExtensions
         builder.Configuration[WaitForCleanup] ??= "true";
         topology.PasswordParameter =
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
-        builder.Services.AddKeyedSingleton(topology.Name, (services, _) => new TopologyController(
-            topology,
-            topology.NodesInModel!.Create().Plan,
-            services.GetRequiredService<ResourceNotificationService>(),
-            services.GetRequiredService<ResourceLoggerService>(),
-            services.GetRequiredService<ILoggerFactory>(),
-            services.GetService<TimeProvider>() ?? TimeProvider.System));
-        builder.Services.AddKeyedSingleton(topology.Name, (services, _) => new TopologyResizer(topology, services));
         topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
         topology.NodesInModel = new TopologyNodes(builder, topology);
-        builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
-        builder.Services.AddHostedService<LivePageService>();
-        builder.Services.TryAddSingleton<Gateway>();
-        RuntimeDecisionLog.AddOnce(builder);
-        TopologyHealthChecks.AddChecks(builder, topology);
-        var resource = builder.AddResource(topology)
+        AddServices(builder);
+        TopologyHealthChecks.AddChecks(builder.Services, topology);
+        return builder.AddResource(topology)
             .WithInitialState(new CustomResourceSnapshot
             {
                 ResourceType = topology.GetType().Name.Replace("Resource", string.Empty, StringComparison.Ordinal),
@@ -63,15 +50,18 @@ public static partial class RedisTopologyBuilderExtensions
                 Properties = [],
             })
             .WithIconName(topology.Icon)
-            .WithHealthCheck(TopologyHealthChecks.TopologyKey(topology.Name))
-            .OnInitializeResource((_, initialized, _) =>
-            {
-                var stopping = initialized.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-                initialized.Services.GetRequiredKeyedService<TopologyController>(topology.Name).Start(initialized, stopping);
-                initialized.Services.GetRequiredKeyedService<TopologyResizer>(topology.Name).ResumePending();
-                return Task.CompletedTask;
-            });
-        TopologyCommands.Add(resource);
-        return resource;
+            .WithHealthCheck(TopologyHealthChecks.TopologyKey(topology.Name));
+    }
+
+    /// <summary>Registers the services that all topologies share in run mode, unless they're already registered.</summary>
+    private static void AddServices(IDistributedApplicationBuilder builder)
+    {
+        builder.Services.TryAddSingleton<AppHostServices>();
+        builder.Services.TryAddSingleton<RunningTopologies>();
+        builder.Services.TryAddSingleton<Gateway>();
+        builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IDistributedApplicationEventingSubscriber, TopologyPreparation>(
+            services => ActivatorUtilities.CreateInstance<TopologyPreparation>(services, builder)));
+        builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
+        builder.Services.AddHostedService<LivePageService>();
     }
 }

@@ -9,6 +9,7 @@ using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Running;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -95,7 +96,7 @@ public abstract partial class RedisTopologyResource
     /// Gets a function that makes a server partition itself from its peers (true) or reconnect (false), for use without the fault relay.
     /// The value is null if the servers can't do that.
     /// </summary>
-    internal virtual Func<ExecuteCommandContext, IRedisNodeResource, bool, Task<ExecuteCommandResult>>? SelfPartition => null;
+    internal virtual Func<RunningTopology, IRedisNodeResource, bool, CancellationToken, Task<ExecuteCommandResult>>? SelfPartition => null;
 
     /// <summary>Gets a value indicating whether data is replicated over the node-to-node port instead of the client port.</summary>
     internal virtual bool ReplicatesOverBus => false;
@@ -170,12 +171,12 @@ public abstract partial class RedisTopologyResource
     internal virtual IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => ImmutableDictionary<string, string>.Empty;
 
     /// <summary>Adds the commands that are specific to this type of topology.</summary>
-    internal virtual void AddCommands(IResourceBuilder<RedisTopologyResource> topology)
+    internal virtual void AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
     }
 
     /// <summary>Adds the node commands that are specific to this type of topology.</summary>
-    internal virtual void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node)
+    internal virtual void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
     {
     }
 }

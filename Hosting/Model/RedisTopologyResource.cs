@@ -27,8 +27,6 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>The name of the additional endpoint that nodes have when TLS is enabled automatically.</summary>
     internal const string TlsEndpointName = "tls";
 
-    private readonly Dictionary<string, NodePorts> _chosenPorts = new(StringComparer.Ordinal);
-
     /// <summary>Gets the mode of the topology, such as Sentinel or Cluster.</summary>
     public RedisMode Mode { get; } = mode;
 
@@ -69,7 +67,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// Gets the TLS options that RedisLib needs to trust the nodes, or <see langword="null"/> if TLS is disabled or the app is being
     /// published.
     /// </summary>
-    public RedisTls? Tls => NodesInModel?.Runtime.Tls.Value?.Client;
+    public RedisTls? Tls => NodesInModel?.PlanRuntime().Tls.Value?.Client;
 
     /// <summary>
     /// Gets a message that explains why the nodes can't run on this machine and what to install. The value is <see langword="null"/> if the
@@ -78,108 +76,35 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <remarks>
     /// Use this property to skip <c>WaitFor</c> in an app that can run without the topology. Read it after applying all settings.
     /// </remarks>
-    public string? StartProblem => NodesInModel?.Runtime.Decision.Error;
+    public string? StartProblem => NodesInModel?.PlanRuntime().Decision.Error;
 
-    internal ClientTls? ClientTls => (NodesInModel, Plan?.Tls?.Client) switch
-    {
-        (null, _) => Publication?.Certificates?.Client,
-        (_, { } tls) => new(tls.Host!, ReferenceExpression.Create($"{tls.Authority}")),
-        _ => Plan is null && Settings.Tls == true ? new(KeyPair.Host, ReferenceExpression.Empty) : null,
-    };
+    internal TopologySettings Settings { get; } = new();
 
-    internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
+    /// <summary>Gets the shape of the topology, including the spare nodes that its settings ask for.</summary>
+    internal TopologyShape Shape => DeclaredShape.WithSpares(Settings.SpareNodes ?? DeclaredShape.Spares);
 
     /// <summary>Gets the URI scheme of the <see cref="EndpointName"/> endpoint.</summary>
     internal string Scheme => Settings.Tls == true ? "rediss" : "redis";
 
-    /// <summary>Gets the name of the endpoint that nodes announce to each other and that the connection string uses.</summary>
-    internal string AnnouncedEndpointName => Plan?.Tls is { HasPlaintextPorts: true } ? TlsEndpointName : EndpointName;
-
-    /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
-    internal Publication? Publication { get; set; }
-
-    /// <summary>
-    /// Gets or sets the <c>AddRedis</c> resource that this topology replaced, or null if the topology was added directly.
-    /// </summary>
-    internal RedisResource? UpgradedFrom { get; set; }
-
-    /// <summary>Gets or sets the link to the <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
-    internal RedisHandle? Handle { get; set; }
-
-    /// <summary>
-    /// Gets or sets the single endpoint through which clients reach the primary. It is set when the application starts and is null in
-    /// publish mode.
-    /// </summary>
-    internal PrimaryEndpoint? Primary { get; set; }
-
-    /// <summary>Gets a reference to the <see cref="Primary"/> endpoint, which is allocated when the application starts.</summary>
+    /// <summary>Gets a reference to the endpoint that leads to the primary. It is allocated when the application starts.</summary>
     internal EndpointReference PrimaryReference { get; } = PrimaryEndpoint.Declare(name);
-
-    /// <summary>Gets a value indicating whether the topology is in run mode and its nodes haven't been created yet.</summary>
-    internal bool IsPending => NodesInModel is { Created: null };
-
-    /// <summary>Gets or sets the other topology in a migration, or null if there is none.</summary>
-    internal RedisTopologyResource? MigrationPartner { get; set; }
-
-    /// <summary>
-    /// Gets or sets a value indicating whether a migration has moved writes to another resource. No node of a retired topology may become a
-    /// master.
-    /// </summary>
-    internal bool IsRetired { get; set; }
-
-    /// <summary>
-    /// Gets the contents of each node's certificate and key files, keyed by file name. The nodes also trust the certificate of a migration
-    /// partner.
-    /// </summary>
-    internal IReadOnlyDictionary<string, string> TlsFiles => Plan!.Tls?.GetFiles(MigrationPartner?.Plan!.Tls) ?? [];
-
-    internal TopologySettings Settings { get; } = new();
-
-    /// <summary>Gets the shape of the topology, including its spare nodes.</summary>
-    internal TopologyShape Shape => DeclaredShape.WithSpares(
-        Math.Max(Settings.SpareNodes ?? DeclaredShape.Spares, SavedDataNodes - DeclaredShape.Size.DataNodes));
-
-    /// <summary>
-    /// Gets or sets the number of data nodes that the previous run needed. They must all exist until a resize has moved their data.
-    /// </summary>
-    internal int SavedDataNodes { get; set; }
-
-    /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
-    internal TopologyNodes? NodesInModel { get; set; }
-
-    /// <summary>Gets the plan for running the nodes. The value is null before the nodes are created and in publish mode.</summary>
-    internal TopologyPlan? Plan => NodesInModel?.Created?.Plan;
 
     /// <summary>Gets the path of the directory that stores the temporary data of this run.</summary>
     internal string TemporaryPath { get; } = TemporaryRoot.NewPath();
 
-    /// <summary>Gets the nodes that are currently part of the topology, excluding spare and removed nodes.</summary>
-    internal IReadOnlyList<IRedisNodeResource> Members => [.. Nodes.Where(node => Plan!.Membership.Includes(node.Name))];
+    internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
 
-    /// <summary>Returns the seed addresses to include in the connection string, using the specified endpoint of each node.</summary>
-    internal IReadOnlyList<SeedAddress> SeedAddresses(string endpoint)
-    {
-        if (Publication is { } publication)
-        {
-            return publication.SeedAddresses;
-        }
+    /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
+    internal TopologyNodes? NodesInModel { get; set; }
 
-        // The nodes may not exist yet. Placeholders with the same names produce the same expression text.
-        IResourceWithEndpoints[] members = IsPending
-            ? [.. Shape.NodeNames(Name).Where((_, index) => !Shape.IsSpareAt(index)).Select(node => new ContainerResource(node))]
-            : [.. Members.Select(AnnouncedEndpoints.Of)];
-        var seeds = Shape.Sentinels > 0 ? members[^Shape.Sentinels..] : Settings.ServicePort is null ? members : members[..1];
-        return [.. seeds.Select(SeedAddress (node) => new EndpointReference(node, endpoint).Property)];
-    }
+    /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
+    internal Publication? Publication { get; set; }
 
-    /// <summary>
-    /// Returns the connection properties for the <see cref="RedisResource"/> that represents this topology. Its host, port and URI never
-    /// refer to a sentinel.
-    /// </summary>
-    internal IEnumerable<KeyValuePair<string, ReferenceExpression>> PropertiesForHandle() =>
-        Publication is { HasOwnServers: false } publication
-            ? publication.Properties
-            : ConnectionExpressions.Properties(this, user: null, forHandle: true);
+    /// <summary>Gets or sets the link to the <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
+    internal RedisHandle? Handle { get; set; }
+
+    /// <summary>Gets a value indicating whether the topology replaced an <c>AddRedis</c> resource.</summary>
+    internal bool IsConverted => Handle is { IsReplaced: true };
 
     /// <summary>Enables or disables RaftNode as the server that the nodes run.</summary>
     /// <param name="useRaftNode">Whether to use RaftNode.</param>
@@ -203,23 +128,6 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         {
             RaftNodeServer.Disable(Settings);
         }
-    }
-
-    /// <summary>Allocates free ports for a node. The ports are cached so that they don't change when the nodes are recreated.</summary>
-    internal NodePorts GetOrAllocatePorts(string node, int index)
-    {
-        if (!_chosenPorts.TryGetValue(node, out var ports))
-        {
-            ports = Shape.TakeFreePortsAt(index);
-            if (index == 0 && Settings.ServicePort is { } wanted && FreePorts.TryTake(wanted))
-            {
-                ports = ports with { Port = wanted };
-            }
-
-            _chosenPorts.Add(node, ports);
-        }
-
-        return ports;
     }
 
     IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>

@@ -1,98 +1,115 @@
 using Aspire.Hosting.Eventing;
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
-using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Migration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Tools;
 
 namespace RedisTopologies.Hosting.Model;
 
-/// <summary>
-/// Finalizes the application model by applying the configuration of converted <c>AddRedis</c> resources and creating the nodes.
-/// </summary>
+/// <summary>Turns each declared topology into a <see cref="RunningTopology"/>, and connects it to Aspire's orchestrator.</summary>
 /// <remarks>Aspire runs eventing subscribers after the AppHost's code has finished and before anything else reads the model.</remarks>
-internal sealed class TopologyPreparation(DistributedApplicationModel model, ILoggerFactory loggers)
+internal sealed class TopologyPreparation(
+    IDistributedApplicationBuilder builder, AppHostServices services, RunningTopologies topologies, Gateway gateway)
     : IDistributedApplicationEventingSubscriber
 {
-    public async Task SubscribeAsync(
+    private readonly ILogger _logger = services.Loggers.CreateLogger(HostingLog.Category);
+
+    public Task SubscribeAsync(
         IDistributedApplicationEventing eventing,
         DistributedApplicationExecutionContext executionContext,
         CancellationToken cancellationToken)
     {
-        var logger = loggers.CreateLogger(HostingLog.Category);
-        var topologies = model.Resources.OfType<RedisTopologyResource>().ToArray();
-        foreach (var topology in topologies)
+        TopologyPlan[] plans = [.. services.Model.Resources.OfType<RedisTopologyResource>().ToArray().Select(CreateNodes)];
+        RejectSharedPorts(plans);
+        LogRuntimes(plans);
+        foreach (var plan in plans)
         {
-            await (topology.Handle?.CompleteAsync(model, logger, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-            AnnotationRules.RejectUnsupported(topology, executionContext);
+            var topology = topologies.Add(plan);
+            NodeStartup.Connect(eventing, topology);
+            TopologyCommands.Add(builder, topology);
         }
 
-        if (executionContext.IsPublishMode)
-        {
-            return;
-        }
-
-        foreach (var topology in topologies)
-        {
-            topology.NodesInModel!.Complete();
-            topology.Handle?.ImportData(logger);
-            if (topology.Plan!.Tls is { IsGenerated: true } tls)
-            {
-                CertificateTrust.Add(model, topology.Name, tls.Server);
-            }
-        }
-
-        RejectSharedPorts(topologies);
+        var migrationSources = MigrationCommands.Add(builder, topologies, gateway);
+        ToolConnections.Connect(services.Model, plans);
+        AspireTools.Connect(services.Model, eventing, Array.FindAll(plans, plan => plan.Resource.Handle is not null));
 
         // Subscribing here ensures that this handler runs after those of the AppHost. They can add containers, and AddRedis changes its
         // endpoint in one if a developer certificate is trusted.
         eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
-            var containers = model.Resources.Where(resource => resource.IsContainer() && resource is not IRedisNodeResource).ToArray();
-            AddGateway(topologies, containers);
-            foreach (var topology in topologies)
+            IResource[] containers = [.. services.Model.Resources.Where(one => one.IsContainer() && one is not IRedisNodeResource)];
+            AddGateway(plans, containers, migrationSources);
+            foreach (var topology in topologies.All)
             {
-                topology.Primary = PrimaryEndpoint.Allocate(topology, topology.Handle?.Resource, containers.Length > 0);
-                if (topology.Handle is { } handle)
-                {
-                    handle.AddConnectionProperties();
-                    HandleEvents.Forward(eventing, topology, handle.Resource);
-                }
+                var primary = PrimaryEndpoint.Allocate(topology.Plan, topology.Resource.Handle?.Resource, containers.Length > 0);
+                eventing.Subscribe<InitializeResourceEvent>(topology.Resource, (e, _) => topology.StartAsync(e, primary));
+                topology.Resource.Handle?.Connect(eventing);
             }
 
             return Task.CompletedTask;
         });
-        AspireTools.Connect(model, eventing, [.. topologies.Where(topology => topology.Handle is not null)]);
-    }
-
-    /// <summary>Adds the gateway if a container might have to reach a server on the host's loopback address.</summary>
-    private static void AddGateway(RedisTopologyResource[] topologies, IResource[] containers)
-    {
-        var sources = topologies.SelectMany(topology => topology.Annotations.OfType<HostedMigration>()).Select(one => one.Source).ToArray();
-        if ((containers.Length > 0 && topologies.Any(topology => topology.Plan!.IsOnLoopback))
-            || (sources.Length > 0 && topologies.Any(topology => topology.Plan!.Decision is { IsContainer: true, Error: null })))
-        {
-            new GatewayResource(topologies) { OtherServers = [.. sources.OfType<IResourceWithEndpoints>()] }
-                .AddTo(topologies[0].NodesInModel!.Builder, containers);
-        }
+        return Task.CompletedTask;
     }
 
     /// <summary>Throws if two nodes or relays are assigned the same port, because only one of them could start.</summary>
-    private static void RejectSharedPorts(IEnumerable<RedisTopologyResource> topologies)
+    private static void RejectSharedPorts(TopologyPlan[] plans)
     {
-        var ports = topologies.Where(topology => topology.StartProblem is null).SelectMany(topology => topology.Members
-            .SelectMany(node => AnnouncedEndpoints.GetPorts(node).Values.Select(port => (Port: (int?)port, node.Name)))
-            .Append((Port: topology.Plan!.RelayPort, topology.Name)));
+        var ports = plans.Where(plan => plan.Decision.Error is null).SelectMany(plan => plan.Members
+            .SelectMany(node => plan.GetAnnouncedPorts(node).Values.Select(port => (Port: (int?)port, node.Name)))
+            .Append((Port: plan.RelayPort, plan.Name)));
         if (ports.GroupBy(one => one.Port, one => one.Name).FirstOrDefault(port => port.Key is not null && port.Count() > 1) is { } shared)
         {
             throw new DistributedApplicationException(
                 $"{string.Join(" and ", shared)} have the same port {shared.Key}. "
                 + "Assign non-overlapping port ranges to their topologies (WithPorts, WithHostPort or FirstPort). "
                 + "If both ports were selected automatically, restart the AppHost.");
+        }
+    }
+
+    /// <summary>Plans a topology, adds its nodes to the model, and imports the data of the <c>AddRedis</c> resource it replaced.</summary>
+    private TopologyPlan CreateNodes(RedisTopologyResource resource)
+    {
+        var plan = resource.NodesInModel!.Complete();
+        resource.Handle?.ImportData(plan, _logger);
+        if (plan.Tls is { IsGenerated: true } tls)
+        {
+            CertificateTrust.Add(services.Model, plan.Name, tls.Server);
+        }
+
+        return plan;
+    }
+
+    /// <summary>
+    /// Logs whether the nodes run as containers or processes, and why. The AppHost's log gets one line for all topologies that share a
+    /// decision.
+    /// </summary>
+    private void LogRuntimes(TopologyPlan[] plans)
+    {
+        foreach (var group in plans.GroupBy(plan => plan.Decision))
+        {
+            Action<ILogger, string, string> log = group.Key.Error is null ? HostingLog.RuntimeDecided : HostingLog.RuntimeMissing;
+            log(_logger, string.Join(", ", group.Select(plan => plan.Name)), group.Key.Reason);
+            foreach (var plan in group)
+            {
+                log(services.ResourceLoggers.GetLogger(plan.Resource), plan.Name, group.Key.Reason);
+            }
+        }
+    }
+
+    /// <summary>Adds the gateway if a container might have to reach a server on the host's loopback address.</summary>
+    private void AddGateway(TopologyPlan[] plans, IResource[] containers, IResource[] migrationSources)
+    {
+        if ((containers.Length > 0 && plans.Any(plan => plan.IsOnLoopback))
+            || (migrationSources.Length > 0 && plans.Any(plan => plan.Decision is { IsContainer: true, Error: null })))
+        {
+            new GatewayResource(plans) { OtherServers = [.. migrationSources.OfType<IResourceWithEndpoints>()] }
+                .AddTo(builder, containers, gateway);
         }
     }
 }

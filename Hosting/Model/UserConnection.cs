@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Model;
 

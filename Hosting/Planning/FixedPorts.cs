@@ -11,13 +11,14 @@ internal static class FixedPorts
     /// </summary>
     /// <remarks>Nodes identify each other by address, so they keep their saved ports when the number of nodes changes.</remarks>
     /// <param name="topology">The topology.</param>
+    /// <param name="shape">The shape, including all spare nodes.</param>
     /// <param name="first">The client port of the first node.</param>
     /// <param name="saved">The ports of the previous run. They're ignored if they started at a different port.</param>
     /// <exception cref="DistributedApplicationException">The ports exceed the valid range.</exception>
     public static Dictionary<string, NodePorts> Assign(
-        RedisTopologyResource topology, int first, IReadOnlyDictionary<string, NodePorts> saved)
+        RedisTopologyResource topology, TopologyShape shape, int first, IReadOnlyDictionary<string, NodePorts> saved)
     {
-        var names = topology.Shape.NodeNames(topology.Name);
+        var names = shape.NodeNames(topology.Name);
         var assigned = topology.DeclaredShape.NodeNames(topology.Name).Index()
             .ToDictionary(node => node.Item, node => topology.DeclaredShape.FixedPortsAt(first, node.Index), StringComparer.Ordinal);
         var isConsecutive = saved.Values.All(ports => ports.Port >= first && ports.Port < first + (4 * saved.Count));
@@ -31,7 +32,7 @@ internal static class FixedPorts
         int TakeNext() => Enumerable.Range(first, used.Count + 1).First(used.Add);
         foreach (var (index, node) in names.Index().Where(node => !assigned.ContainsKey(node.Item)))
         {
-            assigned[node] = new(TakeNext(), topology.Shape.HasBusAt(index) ? TakeNext() : null);
+            assigned[node] = new(TakeNext(), shape.HasBusAt(index) ? TakeNext() : null);
         }
 
         return assigned.Values.All(ports => ports.IsValid) ? assigned : throw new DistributedApplicationException(

@@ -36,6 +36,12 @@ internal sealed class Membership
     /// <summary>Gets or sets the number of masters that the topology had when it was last healthy.</summary>
     public int Masters { get; set; }
 
+    /// <summary>
+    /// Gets or sets a value indicating whether a migration has moved writes to another resource. No node of a retired topology may become a
+    /// master.
+    /// </summary>
+    public bool IsRetired { get; set; }
+
     /// <summary>Gets or sets the unfinished resize, or null if there is none.</summary>
     public PendingResize? Resize
     {

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using RedisLib;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
@@ -10,29 +9,66 @@ using RedisTopologies.Hosting.Runtime;
 namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>
-/// Holds the runtime, ports, directories and TLS configuration that are chosen for a topology when its nodes are created.
+/// Holds the nodes of a topology, and the runtime, ports, directories and TLS configuration that were chosen for them in this run.
 /// </summary>
 internal sealed class TopologyPlan
 {
-    private readonly IReadOnlyDictionary<string, NodePorts> _ports;
+    private readonly Dictionary<string, NodePorts> _ports;
 
-    private TopologyPlan(
-        RuntimeDecision decision,
-        TopologyDirectory directory,
-        PersistedState? saved,
-        IPAddress announceAddress,
-        IReadOnlyDictionary<string, NodePorts> ports,
-        string containerCommand,
-        Membership membership)
+    /// <summary>Plans the nodes of a topology and reserves their ports.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="runtime">The plan for running the topology on this machine.</param>
+    /// <param name="freePorts">The free ports that earlier plans took for the topology's nodes. Newly taken ports are added.</param>
+    /// <exception cref="DistributedApplicationException">The settings conflict with the persisted data.</exception>
+    public TopologyPlan(RedisTopologyResource topology, RuntimePlan runtime, Dictionary<string, NodePorts> freePorts)
     {
-        Decision = decision;
-        Directory = directory;
-        SavedState = saved;
-        AnnounceAddress = announceAddress;
-        ContainerCommand = containerCommand;
-        Membership = membership;
-        _ports = ports;
+        var settings = topology.Settings;
+        (Resource, Decision, Directory, AnnounceAddress) = (topology, runtime.Decision, runtime.Directory, runtime.AnnounceAddress);
+        IsPersistent = runtime.IsPersistent;
+        Server = Decision.IsContainer ? ServerRelease.FromImage(settings.Image) : Machine.ServerProgram(Executable).Release;
+        Tls = runtime.Tls.Value;
+        SavedState = runtime.SavedState is { } saved ? WithoutLostNodes(saved) : null;
+
+        // The nodes of the previous run must all exist until a resize has moved their data.
+        var savedNodes = SavedState is not null && topology.IsResizable ? Membership.GetHighestNumber(SavedState) : 0;
+        Shape = topology.Shape.WithSpares(Math.Max(topology.Shape.Spares, savedNodes - topology.Shape.Size.DataNodes));
+        _ports = PortAssignment.ForNodes(topology, Shape, SavedState, FindLostFiles(SavedState), freePorts, Directory);
+        _ports = Tls is { HasPlaintextPorts: true } ? PortAssignment.WithTlsPorts(_ports, SavedState) : _ports;
+        RelayPort = Shape.HasMovingPrimary ? settings.RelayPort ?? PortAssignment.ForRelay(SavedState, _ports) : null;
+        Membership = Membership.Create(Shape, Name, SavedState);
+        Faults = FaultPlan.Create(topology, runtime, _ports);
+        KeyDirectory = IsPersistent ? new(PersistentKeys.GetDirectory(Directory.Path), Name, isPersistent: true)
+            : Directory.IsPersistent && Tls is not null ? new(topology.TemporaryPath, Name, isPersistent: false)
+            : Directory;
+        if (ValidateRdbVersion(settings) is { } error)
+        {
+            throw new DistributedApplicationException($"{Name}: {error}");
+        }
+
+        Nodes = [.. Shape.NodeNames(Name).Select((name, index) => CreateNode(name, isSentinel: index >= Shape.DataNodes))];
+        DataNodes = [.. Nodes.Where(node => !node.IsSentinel)];
+        Sentinels = [.. Nodes.Where(node => node.IsSentinel)];
     }
+
+    public RedisTopologyResource Resource { get; }
+
+    public string Name => Resource.Name;
+
+    /// <summary>Gets the shape of the topology, including the nodes of the previous run that the AppHost no longer declares.</summary>
+    public TopologyShape Shape { get; }
+
+    /// <summary>Gets the data nodes, including spare nodes, followed by the sentinels, each in name order.</summary>
+    public IReadOnlyList<IRedisNodeResource> Nodes { get; }
+
+    public IReadOnlyList<IRedisNodeResource> DataNodes { get; }
+
+    public IReadOnlyList<IRedisNodeResource> Sentinels { get; }
+
+    /// <summary>Gets the nodes that are currently part of the topology, excluding spare and removed nodes.</summary>
+    public IReadOnlyList<IRedisNodeResource> Members => [.. Nodes.Where(node => Membership.Includes(node.Name))];
+
+    /// <summary>Gets the names of the data nodes that are currently part of the topology.</summary>
+    public IReadOnlyList<string> DataMembers => [.. DataNodes.Select(node => node.Name).Where(Membership.Includes)];
 
     public RuntimeDecision Decision { get; }
 
@@ -43,6 +79,10 @@ internal sealed class TopologyPlan
 
     /// <summary>Gets the address that the nodes announce to each other and to clients.</summary>
     public IPAddress AnnounceAddress { get; }
+
+    /// <summary>Gets the name of the endpoint that nodes announce to each other and that the connection string uses.</summary>
+    public string AnnouncedEndpointName =>
+        Tls is { HasPlaintextPorts: true } ? RedisTopologyResource.TlsEndpointName : RedisTopologyResource.EndpointName;
 
     /// <summary>Gets the address at which the AppHost reaches the nodes without passing through the fault relay.</summary>
     public IPAddress DirectAddress => Decision.IsContainer && Faults.HasRelay ? IPAddress.Loopback : AnnounceAddress;
@@ -62,67 +102,39 @@ internal sealed class TopologyPlan
     /// <summary>Gets a value indicating whether the nodes are containers that run the forwarder.</summary>
     public bool HasForwarder => Decision.IsContainer && (Faults.HasRelay || (IsOnLoopback && IsIPv4 && _ports.Count > 1));
 
-    /// <summary>Gets the server executable inside the container image.</summary>
-    public string ContainerCommand { get; }
+    /// <summary>Gets the program that a process node runs, followed by its leading arguments.</summary>
+    public string[] CommandLine => Machine.GetCommandLine(Executable);
 
     /// <summary>Gets the current membership of the topology. Nodes outside it start only when they are added.</summary>
     public Membership Membership { get; }
 
     /// <summary>Gets the Redis or Valkey version that the nodes run, or null if it is unknown.</summary>
-    public ServerRelease? Server { get; private init; }
+    public ServerRelease? Server { get; }
 
     /// <summary>Gets the TLS configuration, or null if TLS is disabled.</summary>
-    public TlsPlan? Tls { get; private init; }
+    public TlsPlan? Tls { get; }
+
+    /// <summary>Gets or sets the TLS configuration of the other topology in a migration, whose certificate the nodes also trust.</summary>
+    public TlsPlan? PartnerTls { get; set; }
+
+    /// <summary>Gets the contents of each node's certificate and key files, keyed by file name.</summary>
+    public IReadOnlyDictionary<string, string> TlsFiles => Tls?.GetFiles(PartnerTls) ?? [];
 
     /// <summary>
     /// Gets the directory for the TLS keys of process nodes. It is separate from a persistent data directory, which users may copy or
     /// share.
     /// </summary>
-    public required TopologyDirectory KeyDirectory { get; init; }
+    public TopologyDirectory KeyDirectory { get; }
 
-    public required FaultPlan Faults { get; init; }
+    public FaultPlan Faults { get; }
 
     /// <summary>Gets the port of the relay that forwards to the primary, or null if the topology has no relay.</summary>
-    public int? RelayPort { get; private init; }
+    public int? RelayPort { get; }
 
     /// <summary>Gets a value indicating whether the nodes keep running after the AppHost exits.</summary>
-    public bool IsPersistent { get; private init; }
+    public bool IsPersistent { get; }
 
-    /// <summary>Creates a topology plan from a runtime plan and reserves the ports of the nodes.</summary>
-    /// <exception cref="DistributedApplicationException">The settings conflict with the persisted data.</exception>
-    public static TopologyPlan Create(RedisTopologyResource topology, RuntimePlan runtime)
-    {
-        var settings = topology.Settings;
-        var (decision, directory, saved, announced, _) = runtime;
-        var server = decision.IsContainer
-            ? ServerRelease.FromImage(settings.Image)
-            : Machine.ServerProgram(decision.GetExecutable(settings)).Release;
-        var tls = runtime.Tls.Value;
-        saved = saved is null ? null : KeepPreviousNodes(topology, runtime, saved);
-        var ports = AssignPorts(topology, runtime, saved);
-        ports = tls is { HasPlaintextPorts: true } ? WithTlsPorts(ports, saved) : ports;
-        var plan = new TopologyPlan(
-            decision,
-            directory,
-            saved,
-            announced,
-            ports,
-            settings.CommandInContainer,
-            Membership.Create(topology.Shape, topology.Name, saved))
-        {
-            Server = server,
-            Tls = tls,
-            RelayPort = topology.Shape.HasMovingPrimary ? settings.RelayPort ?? SelectRelayPort(saved, ports) : null,
-            IsPersistent = runtime.IsPersistent,
-            Faults = FaultPlan.Create(topology, runtime, ports),
-            KeyDirectory = runtime.IsPersistent ? new(PersistentKeys.GetDirectory(directory.Path), topology.Name, isPersistent: true)
-                : directory.IsPersistent && tls is not null ? new(topology.TemporaryPath, topology.Name, isPersistent: false)
-                : directory,
-        };
-        return plan.ValidateRdbVersion(settings) is { } error
-            ? throw new DistributedApplicationException($"{topology.Name}: {error}")
-            : plan;
-    }
+    private string Executable => Decision.GetExecutable(Resource.Settings);
 
     /// <summary>Returns the ports that a node announces.</summary>
     public NodePorts GetPorts(string node) => _ports[node];
@@ -148,46 +160,18 @@ internal sealed class TopologyPlan
     public string GetTemporaryVolumeName(string node) => TemporaryVolumes.GetName(Directory.Path, node);
 
     /// <summary>Writes the CA certificates that a local client must trust to a file, and returns the directory that contains it.</summary>
-    public string WriteCaBundle(RedisTopologyResource topology)
+    public string WriteCaBundle()
     {
         KeyDirectory.Acquire();
         ExitCleanup.Shared.RemoveDirectoryAtExit(KeyDirectory);
-        PrivateFiles.Write(Path.Combine(KeyDirectory.Path, TlsFiles.CaBundle), topology.TlsFiles[TlsFiles.CaBundle]);
+        const string file = Configuration.TlsFiles.CaBundle;
+        PrivateFiles.Write(Path.Combine(KeyDirectory.Path, file), TlsFiles[file]);
         return KeyDirectory.Path;
     }
 
-    /// <summary>
-    /// Selects the relay's port. The port from the previous run is reused if it is free, so that persistent apps can keep the same address.
-    /// </summary>
-    private static int SelectRelayPort(PersistedState? saved, Dictionary<string, NodePorts> nodes)
-    {
-        int[] taken = [.. nodes.Values.SelectMany(node => node.All)];
-        FreePorts.Reserve(taken);
-        var port = saved?.RelayPort is > 0 and <= IPEndPoint.MaxPort and var previous && !taken.Contains(previous)
-            && FreePorts.IsFree(previous)
-            ? previous
-            : FreePorts.Take(1)[0];
-        FreePorts.Reserve([port]);
-        return port;
-    }
-
-    /// <summary>
-    /// Assigns a TLS port to each node, reusing the saved port or selecting a free one. Consecutive ports aren't used because the ports
-    /// after a fixed range may belong to another topology.
-    /// </summary>
-    private static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, PersistedState? saved)
-    {
-        FreePorts.Reserve(ports.Values.SelectMany(node => node.All));
-        return ports.ToDictionary(
-            node => node.Key,
-            node => node.Value with
-            {
-                TlsPort = saved?.Ports.GetValueOrDefault(node.Key) is { TlsPort: { } port } savedPorts && savedPorts.Port == node.Value.Port
-                    ? port
-                    : FreePorts.Take(1)[0],
-            },
-            StringComparer.Ordinal);
-    }
+    private IRedisNodeResource CreateNode(string name, bool isSentinel) => Decision.IsContainer
+        ? new RedisNodeContainerResource(name, Resource.Settings.CommandInContainer, Resource, isSentinel)
+        : new RedisNodeProcessResource(name, CommandLine[0], Directory.GetNodePath(name), Resource, isSentinel);
 
     private string? ValidateRdbVersion(TopologySettings settings)
     {
@@ -197,53 +181,17 @@ internal sealed class TopologyPlan
         return Directory.IsPersistent && Server is { } server ? RdbCompatibility.Validate(server, settings, files, recorded) : null;
     }
 
-    /// <summary>
-    /// Extends the topology's shape by the nodes of the previous run that the AppHost no longer declares, so that their data can be moved.
-    /// Returns the saved state without those that have lost their files.
-    /// </summary>
-    private static PersistedState KeepPreviousNodes(RedisTopologyResource topology, RuntimePlan runtime, PersistedState saved)
+    /// <summary>Removes the nodes that the AppHost no longer declares and that have lost their files, so no data is left to move.</summary>
+    private PersistedState WithoutLostNodes(PersistedState saved)
     {
-        topology.SavedDataNodes = 0;
-        var undeclared = saved.GetMembers().Except(topology.Shape.NodeNames(topology.Name)).ToArray();
-        var gone = undeclared.Length == 0 ? [] : undeclared.Intersect(FindLostFiles(topology, runtime, saved).Keys);
-        saved = saved with { Members = [.. saved.GetMembers().Except(gone)] };
-        topology.SavedDataNodes = topology.IsResizable ? Membership.GetHighestNumber(saved) : 0;
-        return saved;
+        var undeclared = saved.GetMembers().Except(Resource.Shape.NodeNames(Name)).ToArray();
+        var gone = undeclared.Length == 0 ? [] : undeclared.Intersect(FindLostFiles(saved).Keys);
+        return saved with { Members = [.. saved.GetMembers().Except(gone)] };
     }
 
     /// <summary>Returns the missing files, keyed by node name. Files in volumes can't be inspected.</summary>
-    private static IReadOnlyDictionary<string, string> FindLostFiles(
-        RedisTopologyResource topology, RuntimePlan runtime, PersistedState? saved) =>
-        saved is null || (runtime.Decision.IsContainer && topology.Settings.UseDataVolumes)
+    private IReadOnlyDictionary<string, string> FindLostFiles(PersistedState? saved) =>
+        saved is null || (Decision.IsContainer && Resource.Settings.UseDataVolumes)
             ? ImmutableDictionary<string, string>.Empty
-            : topology.FindLostFiles(runtime.Directory, saved);
-
-    /// <summary>
-    /// Assigns ports to the nodes, preferring fixed ports, then saved ports, then free ports. A node that has lost required files gets new
-    /// ports.
-    /// </summary>
-    /// <exception cref="DistributedApplicationException">A node has lost required files, but its port is fixed.</exception>
-    private static Dictionary<string, NodePorts> AssignPorts(RedisTopologyResource topology, RuntimePlan runtime, PersistedState? saved)
-    {
-        var savedPorts = saved?.Ports ?? new Dictionary<string, NodePorts>();
-        FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All));
-        var lost = FindLostFiles(topology, runtime, saved);
-        var names = topology.Shape.NodeNames(topology.Name);
-        if (topology.Settings.FirstPort is { } first)
-        {
-            return lost.Count == 0
-                ? FixedPorts.Assign(topology, first, savedPorts)
-                : throw new DistributedApplicationException(
-                    $"{string.Join(" and ", lost.Keys)} in the {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
-                    + $"({lost.Values.First()}). Starting it empty on the same fixed port would erase the data on its replicas. "
-                    + "Restore the files, or remove FirstPort so that only this node gets a new port and a replica replaces it. "
-                    + $"If you no longer need the data, delete {runtime.Directory.Path}.");
-        }
-
-        return names.Index().ToDictionary(
-            node => node.Item,
-            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item))
-                ?? topology.GetOrAllocatePorts(node.Item, node.Index),
-            StringComparer.Ordinal);
-    }
+            : Resource.FindLostFiles(Directory, saved);
 }

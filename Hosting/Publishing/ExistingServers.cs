@@ -34,7 +34,7 @@ internal static class ExistingServers
 
         // A compute environment may store the connection string where the AppHost can't see it, so assume that one exists.
         // This doesn't apply to an upgraded AddRedis resource, which never had a connection string parameter.
-        return topology.UpgradedFrom is null && !topology.IsExcludedFromPublish() && ComputeEnvironments.GetAll(builder) is [var first, ..]
+        return !topology.IsConverted && !topology.IsExcludedFromPublish() && ComputeEnvironments.GetAll(builder) is [var first, ..]
             ? $"that is the default when the application has a compute environment ({first.Name})"
             : null;
     }

@@ -1,5 +1,5 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Environments;
 using RedisTopologies.Hosting.Publishing.Omissions;
@@ -99,7 +99,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// <c>AddRedis</c> as a container, and upgrading it to a topology shouldn't change that.
     /// </summary>
     private bool DefaultsToContainers =>
-        HasOwnServersOnAzure is null && topology.UpgradedFrom is not null && ComputeEnvironments.GetAll(builder).Count > 0;
+        HasOwnServersOnAzure is null && topology.IsConverted && ComputeEnvironments.GetAll(builder).Count > 0;
 
     private ReferenceExpression CurrentConnectionString =>
         Existing is { } parameter ? ReferenceExpression.Create($"{parameter}")

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Relay;
 
@@ -21,29 +22,29 @@ internal sealed record PrimaryEndpoint(int Port, IPAddress? ContainerAddress)
     /// Allocates the primary endpoint of a topology and the endpoints of the <see cref="RedisResource"/> that represents it. The nodes must
     /// already have been created.
     /// </summary>
-    /// <param name="topology">The topology.</param>
+    /// <param name="plan">The plan of the topology.</param>
     /// <param name="handle">The resource that represents the topology, or null.</param>
     /// <param name="hasContainers">Whether the model has containers other than nodes. If not, the relay listens only on loopback.</param>
-    public static PrimaryEndpoint Allocate(RedisTopologyResource topology, RedisResource? handle, bool hasContainers)
+    public static PrimaryEndpoint Allocate(TopologyPlan plan, RedisResource? handle, bool hasContainers)
     {
-        var plan = topology.Plan!;
         var primary = new PrimaryEndpoint(
-            plan.RelayPort ?? plan.GetPorts(topology.Members[0].Name).Port,
+            plan.RelayPort ?? plan.GetPorts(plan.Members[0].Name).Port,
             hasContainers && !plan.IsOnLoopback ? plan.AnnounceAddress : null);
 
         // An engine publishes a port only on IPv4, and a client that tries ::1 first loses two seconds on Windows.
         var listensOnIPv6 = plan.RelayPort is not null || (plan.IsOnLoopback && !plan.Decision.IsContainer);
         var host = listensOnIPv6 ? LocalHost : plan.AnnounceAddress.ToString();
+        var isTls = plan.Resource.Settings.Tls == true;
         var endpoints = handle?.Annotations.OfType<EndpointAnnotation>() ?? [];
-        foreach (var endpoint in endpoints.Append(topology.PrimaryReference.EndpointAnnotation).ToArray())
+        foreach (var endpoint in endpoints.Append(plan.Resource.PrimaryReference.EndpointAnnotation).ToArray())
         {
-            if (endpoint.Name == SecondaryName && topology.Settings.Tls == true)
+            if (endpoint.Name == SecondaryName && isTls)
             {
                 handle!.Annotations.Remove(endpoint);
                 continue;
             }
 
-            (endpoint.UriScheme, endpoint.TlsEnabled, endpoint.TargetPort) = (topology.Scheme, topology.Settings.Tls == true, primary.Port);
+            (endpoint.UriScheme, endpoint.TlsEnabled, endpoint.TargetPort) = (plan.Resource.Scheme, isTls, primary.Port);
             primary.Allocate(endpoint, KnownNetworkIdentifiers.LocalhostNetwork, host);
             primary.Allocate(endpoint, KnownNetworkIdentifiers.DefaultAspireContainerNetwork, plan.HostForContainers);
         }

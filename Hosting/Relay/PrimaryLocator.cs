@@ -3,18 +3,19 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
 using RedisLib.Resp;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Relay;
 
 /// <summary>
 /// Finds the current primary of a topology. In the common case, this requires a single <c>ROLE</c> command to the last known primary.
 /// </summary>
-/// <param name="topology">The topology.</param>
+/// <param name="plan">The plan of the topology.</param>
 /// <param name="latest">Returns the latest observation of the topology, or null before the topology is formed.</param>
 /// <param name="observe">Queries all nodes.</param>
 /// <param name="connect">Creates a connection to a node.</param>
 internal sealed class PrimaryLocator(
-    RedisTopologyResource topology,
+    TopologyPlan plan,
     Func<TopologyDescription?> latest,
     Func<CancellationToken, Task<TopologyDescription>> observe,
     Func<RedisEndpoint, Task<NodeConnection>> connect) : IAsyncDisposable
@@ -27,7 +28,7 @@ internal sealed class PrimaryLocator(
     /// <remarks>A topology that was retired by a migration has no primary, but any of its nodes can still serve reads.</remarks>
     public RedisEndpoint? LastObserved => latest() switch
     {
-        { } last when topology.IsRetired && last.Nodes.FirstOrDefault(node => node.Role == NodeRole.Replica) is { } reader =>
+        { } last when plan.Membership.IsRetired && last.Nodes.FirstOrDefault(node => node.Role == NodeRole.Replica) is { } reader =>
             reader.Endpoint,
         { Masters: [var primary] } => primary,
         _ => null,
@@ -44,7 +45,8 @@ internal sealed class PrimaryLocator(
         }
 
         var expected = LastObserved;
-        if (expected is { } primary && (topology.IsRetired || await IsPrimaryAsync(primary, cancellationToken).ConfigureAwait(false)))
+        if (expected is { } primary
+            && (plan.Membership.IsRetired || await IsPrimaryAsync(primary, cancellationToken).ConfigureAwait(false)))
         {
             return route => route.To(primary);
         }
@@ -75,7 +77,7 @@ internal sealed class PrimaryLocator(
     /// </summary>
     public async Task PrepareAsync(RedisEndpoint node, CancellationToken cancellationToken)
     {
-        if (topology.RelayPreparation is { } command)
+        if (plan.Resource.RelayPreparation is { } command)
         {
             await TryExecuteAsync(node, command, waitToConnect: true, cancellationToken).ConfigureAwait(false);
         }

@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Resizing;
 
@@ -8,12 +9,12 @@ namespace RedisTopologies.Hosting.Resizing;
 /// Chooses the nodes for each resize command, and rejects changes that would lose data or a quorum. This class performs no I/O.
 /// </summary>
 /// <remarks>Each method throws <see cref="DistributedApplicationException"/> with the reason if the change isn't allowed.</remarks>
-/// <param name="topology">The topology.</param>
+/// <param name="plan">The plan of the topology.</param>
 /// <param name="observed">The current state of the topology.</param>
 /// <param name="getEndpoint">Returns the endpoint of a node.</param>
-internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescription observed, Func<string, RedisEndpoint> getEndpoint)
+internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observed, Func<string, RedisEndpoint> getEndpoint)
 {
-    private readonly string[] _members = [.. topology.Members.Where(node => !node.IsSentinel).Select(node => node.Name)];
+    private readonly string[] _members = [.. plan.DataMembers];
 
     private int Shards => observed.Masters.Count;
 
@@ -21,10 +22,10 @@ internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescri
     public IReadOnlySet<string> Diverged { get; init; } = new HashSet<string>(StringComparer.Ordinal);
 
     public PendingResize AddReplica() => GetAdditionError() is { } error
-        ? throw new DistributedApplicationException($"A replica can't be added to {topology.Name} because {error}.")
+        ? throw new DistributedApplicationException($"A replica can't be added to {plan.Name} because {error}.")
         : new(TakeSpares(1), [], Shards: null);
 
-    public PendingResize AddShard() => new(TakeSpares(1 + topology.AsyncReplicasPerMaster), [], Shards + 1);
+    public PendingResize AddShard() => new(TakeSpares(1 + plan.Resource.AsyncReplicasPerMaster), [], Shards + 1);
 
     public PendingResize Rebalance() => new([], [], Shards);
 
@@ -34,7 +35,7 @@ internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescri
         if (Shards <= RedisTopologyBuilderExtensions.MinClusterMasters)
         {
             throw new DistributedApplicationException(
-                $"{topology.Name} must keep {RedisTopologyBuilderExtensions.MinClusterMasters} shards. With fewer, the masters have no "
+                $"{plan.Name} must keep {RedisTopologyBuilderExtensions.MinClusterMasters} shards. With fewer, the masters have no "
                 + "majority to replace one that fails.");
         }
 
@@ -52,7 +53,7 @@ internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescri
             ? Require(node)
             : _members.Where(one => !observed.Masters.Contains(getEndpoint(one))).Reverse()
                 .MaxBy(one => GetMaster(one) is { } master ? GetShard(master).Length : int.MaxValue)
-                ?? throw new DistributedApplicationException($"{topology.Name} has no replica to remove.");
+                ?? throw new DistributedApplicationException($"{plan.Name} has no replica to remove.");
         return GetRemovalError(node) is { } error
             ? throw new DistributedApplicationException($"{node} can't be removed because {error}.")
             : new([], [node], Shards: null);
@@ -73,17 +74,17 @@ internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescri
     private string[] GetShard(RedisEndpoint master) => Array.FindAll(_members, node => GetMaster(node) == master);
 
     private string Require(string node) => _members.Contains(node) ? node : throw new DistributedApplicationException(
-        $"{node} isn't a data node of {topology.Name}. Its data nodes are {string.Join(", ", _members)}.");
+        $"{node} isn't a data node of {plan.Name}. Its data nodes are {string.Join(", ", _members)}.");
 
-    private string[] TakeSpares(int count) => topology.Plan!.Membership.Spares is var spares && spares.Count >= count
+    private string[] TakeSpares(int count) => plan.Membership.Spares is var spares && spares.Count >= count
         ? [.. spares.Take(count)]
         : throw new DistributedApplicationException(
-            $"{topology.Name} {(spares.Count == 0 ? "has no spare nodes" : $"needs {count} spare nodes, but has {spares.Count}")}. "
+            $"{plan.Name} {(spares.Count == 0 ? "has no spare nodes" : $"needs {count} spare nodes, but has {spares.Count}")}. "
             + "Declare some with WithSpareNodes, or remove a node first.");
 
     private string? GetAdditionError() =>
-        topology.Shape.Masters == 1 ? null
-        : topology.AsyncReplicasPerMaster == 0 ? "its shards are declared without replicas. Raise replicasPerMaster instead"
+        plan.Shape.Masters == 1 ? null
+        : plan.Resource.AsyncReplicasPerMaster == 0 ? "its shards are declared without replicas. Raise replicasPerMaster instead"
         : Array.Find(_members, node => Describe(node)?.Role == NodeRole.Unknown) is { } down
             ? $"{down} isn't responding. Start it, or remove it with 'remove-replica'"
         : null;
@@ -97,17 +98,17 @@ internal sealed class ResizeRules(RedisTopologyResource topology, TopologyDescri
 
         if (GetMaster(node) is not { } master)
         {
-            return topology.NeedsOperator && (Describe(node)?.Role == NodeRole.Master || Diverged.Contains(node))
+            return plan.Resource.NeedsOperator && (Describe(node)?.Role == NodeRole.Master || Diverged.Contains(node))
                 ? "it's a second master, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it first"
                 : null;
         }
 
         // One of the remaining nodes is, or becomes, the master.
         var replicas = GetShard(master).Count(other => other != node && Describe(other)!.Problem is null) - 1;
+        var required = plan.Resource.Settings.MinReplicasToWrite;
         return replicas < 0 ? "it has the only complete copy of its data. Add a replica first"
-            : replicas < topology.ReplicasForFailover ? "no replica would be left to replace a failed master. Add a replica first"
-            : replicas < topology.Settings.MinReplicasToWrite
-                ? $"the master would reject all writes with fewer than {topology.Settings.MinReplicasToWrite} replicas. Add a replica first"
+            : replicas < plan.Resource.ReplicasForFailover ? "no replica would be left to replace a failed master. Add a replica first"
+            : replicas < required ? $"the master would reject all writes with fewer than {required} replicas. Add a replica first"
             : null;
     }
 }

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Planning;
@@ -11,7 +9,7 @@ using RedisTopologies.Hosting.Planning;
 namespace RedisTopologies.Hosting.Resizing;
 
 /// <summary>Makes one attempt at a resize. Every step checks the current state first, so a failed attempt can be repeated.</summary>
-internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize resize, IServiceProvider services, TimeProvider time)
+internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, TopologyController controller, AppHostServices services)
     : IProgress<ReshardProgress>
 {
     /// <summary>The time that new nodes have to respond or to copy the data before the attempt is reported as failed.</summary>
@@ -24,8 +22,8 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// </summary>
     private static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(2);
 
-    private readonly TopologyController _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-    private readonly Membership _membership = topology.Plan!.Membership;
+    private readonly TimeProvider _time = services.Time;
+    private readonly Membership _membership = plan.Membership;
     private readonly ConcurrentQueue<string> _warnings = new();
 
     /// <summary>The nodes to remove. After a rollback, these are the nodes that had joined.</summary>
@@ -37,14 +35,14 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
 
-    private IRedisNodeResource[] Leaving => [.. topology.Members.Where(node => _leaving.Contains(node.Name))];
+    private IRedisNodeResource[] Leaving => [.. plan.Members.Where(node => _leaving.Contains(node.Name))];
 
     /// <summary>Adds the new nodes, moves slots and roles, and removes the leaving nodes.</summary>
     /// <exception cref="RedisException">A step failed, and may succeed later.</exception>
     /// <exception cref="DistributedApplicationException">A new node failed to start.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        _expected ??= await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+        _expected ??= await controller.PollAsync(cancellationToken).ConfigureAwait(false);
         await StartNodesAsync(cancellationToken).ConfigureAwait(false);
         if (resize.Shards is { } shards)
         {
@@ -64,12 +62,12 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
 
     public void Report(ReshardProgress value)
     {
-        foreach (var warning in value.Warnings.Select(_controller.ReplaceAddresses).Except(_warnings, StringComparer.Ordinal))
+        foreach (var warning in value.Warnings.Select(controller.ReplaceAddresses).Except(_warnings, StringComparer.Ordinal))
         {
             _warnings.Enqueue(warning);
         }
 
-        _membership.ResizeStep = _controller.ReplaceAddresses(value.Step) + (value.TotalSlots > 0
+        _membership.ResizeStep = controller.ReplaceAddresses(value.Step) + (value.TotalSlots > 0
             ? string.Create(CultureInfo.InvariantCulture, $" ({value.MovedSlots:N0} of {value.TotalSlots:N0} slots moved)")
             : null);
     }
@@ -77,9 +75,8 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// <summary>Stops the nodes that have been removed.</summary>
     public async Task StopNodesAsync()
     {
-        var removed = topology.Nodes.Where(node => _leaving.Contains(node.Name)).Except(topology.Members);
-        if (await LifecycleCommands.RunOnNodesAsync(services, removed, LifecycleCommands.Stop, CancellationToken.None).ConfigureAwait(false)
-            is { } failure)
+        var removed = plan.Nodes.Where(node => _leaving.Contains(node.Name)).Except(plan.Members);
+        if (await NodeStep.Stop.RunAsync(services, removed, CancellationToken.None).ConfigureAwait(false) is { } failure)
         {
             throw new RedisAdministrationException(failure.Message!);
         }
@@ -88,14 +85,15 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     /// <summary>Records the unplanned failovers since the previous check. A Raft group loses nothing when its leader changes.</summary>
     private async Task DetectFailoversAsync(CancellationToken cancellationToken)
     {
-        var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+        var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
 
         // A node that didn't respond to the previous check may have been a master all along.
-        var promoted = topology.VotesOnMembership || _expected is not { Masters: [_, ..] } ? [] : observed.Masters.Except(_expected.Masters)
+        var promoted = plan.Resource.VotesOnMembership || _expected is not { Masters: [_, ..] } ? [] : observed.Masters
+            .Except(_expected.Masters)
             .Except(_expected.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint));
         foreach (var master in promoted)
         {
-            _warnings.Enqueue($"{_controller.GetName(master)} took over in a failover during the resize. Recent writes may be lost.");
+            _warnings.Enqueue($"{controller.GetName(master)} took over in a failover during the resize. Recent writes may be lost.");
         }
 
         _expected = observed.Masters.Count > 0 ? observed : _expected;
@@ -111,19 +109,16 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         // Removed nodes must not keep running or stay in the other nodes' lists, so these steps can't be canceled.
         await StopNodesAsync().ConfigureAwait(false);
         _membership.ResizeStep = "updating the node lists";
-        await _controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None)
+        await controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None)
             .ConfigureAwait(false);
     }
 
     private async Task StartNodesAsync(CancellationToken cancellationToken)
     {
-        IRedisNodeResource[] nodes = [.. topology.Nodes.Where(node => resize.Joining.Contains(node.Name)).Except(topology.Members)];
+        IRedisNodeResource[] nodes = [.. plan.Nodes.Where(node => resize.Joining.Contains(node.Name)).Except(plan.Members)];
         _membership.ResizeStep = $"starting {string.Join(", ", resize.Joining)}";
-        var failure = await LifecycleCommands.RunOnNodesAsync(services, nodes, LifecycleCommands.Start, cancellationToken)
-            .ConfigureAwait(false);
-        var notifications = services.GetRequiredService<ResourceNotificationService>();
-        var failed = Array.FindAll(nodes, node =>
-            !(notifications.TryGetCurrentState(node.Name, out var state) && NodeStates.IsRunning(state.Snapshot.State?.Text)));
+        var failure = await NodeStep.Start.RunAsync(services, nodes, cancellationToken).ConfigureAwait(false);
+        var failed = Array.FindAll(nodes, node => !NodeStates.IsRunning(services.GetState(node.Name)?.State?.Text));
         if (failed is [var first, ..])
         {
             Array.ForEach(failed, node => _membership.Leave(node.Name));
@@ -132,29 +127,29 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         }
 
         // Save the new members before they get any data.
-        await _controller.PublishAsync().ConfigureAwait(false);
+        await controller.PublishAsync().ConfigureAwait(false);
         await WaitForNodesAsync(nodes.Select(node => node.Name), node => node.Role != NodeRole.Unknown, cancellationToken)
             .ConfigureAwait(false);
     }
 
     private async Task ReshardAsync(int shards, CancellationToken cancellationToken)
     {
-        RedisEndpoint[] leaving = [.. Leaving.Select(node => _controller.GetEndpoint(node.Name))];
+        RedisEndpoint[] leaving = [.. Leaving.Select(node => controller.GetEndpoint(node.Name))];
 
         // Resharding creates masters, and reports the failovers that happen meanwhile.
         _expected = null;
         try
         {
-            await _controller.ChangeAsync(
+            await controller.ChangeAsync(
                 administrator => ((IClusterAdministrator)administrator).ReshardAsync(shards, leaving, this, cancellationToken),
                 cancellationToken).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
         {
             // Complete the rollback by removing the new nodes, unless they may still have keys.
-            var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+            var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
             if (observed is { Health: not TopologyHealth.Unhealthy, OpenSlots: [] }
-                && !resize.Joining.Select(_controller.GetEndpoint).Intersect(observed.Masters).Any())
+                && !resize.Joining.Select(controller.GetEndpoint).Intersect(observed.Masters).Any())
             {
                 _leaving = resize.Joining;
                 await RemoveNodesAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -164,7 +159,7 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
         }
 
         _membership.Masters = shards;
-        _expected = await _controller.PollAsync(CancellationToken.None).ConfigureAwait(false);
+        _expected = await controller.PollAsync(CancellationToken.None).ConfigureAwait(false);
         await (leaving.Length > 0 ? WaitForClientsAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
     }
 
@@ -178,35 +173,35 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
 
         // A node that persists its role starts without one. Other nodes start as replicas.
         _membership.ResizeStep = $"copying the data to {string.Join(", ", resize.Joining)}";
-        await (topology.PersistsRoles
-            ? _controller.ChangeAsync(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
+        await (plan.Resource.PersistsRoles
+            ? controller.ChangeAsync(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
             : Task.CompletedTask).ConfigureAwait(false);
         await WaitForNodesAsync(resize.Joining, node => node is { Role: not NodeRole.Unknown, Problem: null }, cancellationToken)
             .ConfigureAwait(false);
 
         // Sentinels can promote a new replica only after they have discovered it.
-        await _controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(cancellationToken), cancellationToken)
+        await controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 
     /// <summary>Fails over each master that is leaving. A Raft group transfers leadership as part of the removal instead.</summary>
     private async Task ReplaceMastersAsync(CancellationToken cancellationToken)
     {
-        foreach (var node in topology.VotesOnMembership ? [] : Leaving)
+        foreach (var node in plan.Resource.VotesOnMembership ? [] : Leaving)
         {
-            var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+            var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
             if (observed.Health == TopologyHealth.Unhealthy)
             {
                 throw new RedisAdministrationException($"{node.Name} may have the only copy of some data: {observed.ProblemText}");
             }
 
-            if (observed.Masters.Contains(_controller.GetEndpoint(node.Name)))
+            if (observed.Masters.Contains(controller.GetEndpoint(node.Name)))
             {
-                var successor = new ResizeRules(topology, observed, _controller.GetEndpoint).FindSuccessor(node.Name, resize.Leaving)
+                var successor = new ResizeRules(plan, observed, controller.GetEndpoint).FindSuccessor(node.Name, resize.Leaving)
                     ?? throw new RedisAdministrationException($"No synchronized replica can take over from {node.Name}.");
                 _membership.ResizeStep = $"failing over to {successor}";
-                _expected = observed with { Masters = [.. observed.Masters, _controller.GetEndpoint(successor)] };
-                await _controller.FailOverAsync(successor, cancellationToken).ConfigureAwait(false);
+                _expected = observed with { Masters = [.. observed.Masters, controller.GetEndpoint(successor)] };
+                await controller.FailOverAsync(successor, cancellationToken).ConfigureAwait(false);
                 await WaitForClientsAsync(cancellationToken).ConfigureAwait(false);
             }
         }
@@ -215,31 +210,31 @@ internal sealed class ResizeRun(RedisTopologyResource topology, PendingResize re
     private async Task RemoveAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         _membership.ResizeStep = $"removing {node.Name}";
-        await _controller.RemoveMemberAsync(node.Name, cancellationToken).ConfigureAwait(false);
-        await _controller.Faults.HealAsync(node.Name).ConfigureAwait(false);
-        await _controller.ClearFaultsAsync(node).ConfigureAwait(false);
+        await controller.RemoveMemberAsync(node.Name, cancellationToken).ConfigureAwait(false);
+        await controller.Faults.HealAsync(node.Name).ConfigureAwait(false);
+        await controller.ClearFaultsAsync(node).ConfigureAwait(false);
     }
 
     private Task WaitForClientsAsync(CancellationToken cancellationToken)
     {
         _membership.ResizeStep = "waiting for clients to switch";
-        return Task.Delay(RedirectTime, time, cancellationToken);
+        return Task.Delay(RedirectTime, _time, cancellationToken);
     }
 
     private async Task WaitForNodesAsync(
         IEnumerable<string> nodes, Func<NodeDescription, bool> isReady, CancellationToken cancellationToken)
     {
-        var start = time.GetTimestamp();
-        while (nodes.FirstOrDefault(node => !isReady(_controller.GetNodeDescription(node)!)) is { } waiting)
+        var start = _time.GetTimestamp();
+        while (nodes.FirstOrDefault(node => !isReady(controller.GetNodeDescription(node)!)) is { } waiting)
         {
-            if (time.GetElapsedTime(start) > JoinTimeout)
+            if (_time.GetElapsedTime(start) > JoinTimeout)
             {
                 throw new RedisAdministrationException(
-                    $"{waiting} isn't ready after {JoinTimeout.TotalSeconds} s: {_controller.GetNodeDescription(waiting)!.Problem}");
+                    $"{waiting} isn't ready after {JoinTimeout.TotalSeconds} s: {controller.GetNodeDescription(waiting)!.Problem}");
             }
 
-            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
-            await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
+            await controller.PollAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 }

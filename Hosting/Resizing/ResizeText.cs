@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Resizing;
 
@@ -13,24 +14,24 @@ internal static class ResizeText
         resize.Shards is { } shards ? $"dividing the slots among {shards} shards" : null,
     }.OfType<string>());
 
-    public static string DescribeResult(PendingResize resize, RedisTopologyResource topology, IReadOnlyList<string> warnings) =>
-        AddWarnings(DescribeChange(resize, topology, isLossless: warnings.Count == 0), warnings);
+    public static string DescribeResult(PendingResize resize, TopologyPlan plan, IReadOnlyList<string> warnings) =>
+        AddWarnings(DescribeChange(resize, plan, isLossless: warnings.Count == 0), warnings);
 
     public static string AddWarnings(string text, IReadOnlyList<string> warnings) =>
         warnings.Count == 0 ? text : $"{text.TrimEnd('.')}. Warning: {string.Join(' ', warnings)}";
 
-    private static string DescribeChange(PendingResize resize, RedisTopologyResource topology, bool isLossless)
+    private static string DescribeChange(PendingResize resize, TopologyPlan plan, bool isLossless)
     {
-        var size = resize.Shards is { } shards ? $"{shards} shards" : $"{topology.Members.Count(node => !node.IsSentinel)} nodes";
+        var size = resize.Shards is { } shards ? $"{shards} shards" : $"{plan.DataMembers.Count} nodes";
         return resize switch
         {
-            { Joining: [var node], Leaving: [] } when topology.NeedsOperator =>
-                $"{node} joined {topology.Name}, which now has {size}. Restart running apps so that they connect to it.",
-            { Joining: [_, ..] } => $"{string.Join(", ", resize.Joining)} joined {topology.Name}, which now has {size}",
+            { Joining: [var node], Leaving: [] } when plan.Resource.NeedsOperator =>
+                $"{node} joined {plan.Name}, which now has {size}. Restart running apps so that they connect to it.",
+            { Joining: [_, ..] } => $"{string.Join(", ", resize.Joining)} joined {plan.Name}, which now has {size}",
             { Leaving: [var node] } =>
-                $"{node} was removed from {topology.Name} and stopped.{(isLossless ? " No writes were lost." : null)}",
-            { Leaving: [_, ..] } => $"{string.Join(", ", resize.Leaving)} were removed from {topology.Name}, which now has {size}",
-            _ => $"The slots of {topology.Name} are divided evenly among {size}",
+                $"{node} was removed from {plan.Name} and stopped.{(isLossless ? " No writes were lost." : null)}",
+            { Leaving: [_, ..] } => $"{string.Join(", ", resize.Leaving)} were removed from {plan.Name}, which now has {size}",
+            _ => $"The slots of {plan.Name} are divided evenly among {size}",
         };
     }
 }

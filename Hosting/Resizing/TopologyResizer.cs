@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Files;
@@ -9,14 +7,12 @@ using RedisTopologies.Hosting.Planning;
 namespace RedisTopologies.Hosting.Resizing;
 
 /// <summary>Runs one resize of a topology at a time, and retries it in the background until it finishes or is canceled.</summary>
-internal sealed class TopologyResizer(RedisTopologyResource topology, IServiceProvider services) : IAsyncDisposable
+internal sealed class TopologyResizer(TopologyPlan plan, TopologyController controller, AppHostServices services) : IAsyncDisposable
 {
     /// <summary>The delay between attempts. It lets an automatic repair or a failover command run in between.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    private readonly TopologyController _controller = services.GetRequiredKeyedService<TopologyController>(topology.Name);
-    private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
-    private readonly CancellationToken _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+    private readonly CancellationToken _stopping = services.Lifetime.ApplicationStopping;
 
     /// <summary>Makes concurrent commands wait for each other.</summary>
     private readonly SemaphoreSlim _commands = new(1, 1);
@@ -24,7 +20,7 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
     private Task _running = Task.CompletedTask;
     private bool _isDisposed;
 
-    private Membership Membership => topology.Plan!.Membership;
+    private Membership Membership => plan.Membership;
 
     private bool IsShuttingDown => _stopping.IsCancellationRequested || _isDisposed;
 
@@ -50,8 +46,8 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
             var resize = choose(await GetRulesAsync(cancellationToken).ConfigureAwait(false));
             if (resize is { Shards: { } shards, Joining: [] })
             {
-                RedisEndpoint[] leaving = [.. resize.Leaving.Select(_controller.GetEndpoint)];
-                await _controller.ChangeAsync(
+                RedisEndpoint[] leaving = [.. resize.Leaving.Select(controller.GetEndpoint)];
+                await controller.ChangeAsync(
                     administrator => ((IClusterAdministrator)administrator).ValidateReshardAsync(shards, leaving, cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
@@ -90,14 +86,14 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
 
     private async Task<ResizeRules> GetRulesAsync(CancellationToken cancellationToken)
     {
-        var observed = await _controller.PollAsync(cancellationToken).ConfigureAwait(false);
+        var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
         var error = Membership.ResizeStatus is { } status ? $"another resize hasn't finished ({status}). Wait, or run 'cancel-resize'"
-            : topology.IsRetired ? "it was retired by a migration. Migrate data back to it first"
+            : plan.Membership.IsRetired ? "it was retired by a migration. Migrate data back to it first"
             : observed.Health == TopologyHealth.Unhealthy ? $"it's unhealthy ({observed.ProblemText}). Start or heal its nodes first"
             : null;
         return error is null
-            ? new ResizeRules(topology, observed, _controller.GetEndpoint) { Diverged = _controller.Diverged }
-            : throw new DistributedApplicationException($"{topology.Name} can't be resized because {error}.");
+            ? new ResizeRules(plan, observed, controller.GetEndpoint) { Diverged = controller.Diverged }
+            : throw new DistributedApplicationException($"{plan.Name} can't be resized because {error}.");
     }
 
     /// <summary>Starts a resize in the background, and returns a task for the result of its first attempt.</summary>
@@ -112,40 +108,40 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
     private async Task RunAsync(PendingResize resize, bool isRetried, TaskCompletionSource<string> firstAttempt)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(_canceled.Token, _stopping);
-        var run = new ResizeRun(topology, resize, services, _time);
+        var run = new ResizeRun(plan, resize, controller, services);
         try
         {
             try
             {
-                await _controller.WaitUntilFormedAsync(either.Token).ConfigureAwait(false);
-                HostingLog.Resizing(_controller.Logger, topology.Name, ResizeText.Describe(resize));
+                await controller.WaitUntilFormedAsync(either.Token).ConfigureAwait(false);
+                HostingLog.Resizing(controller.Logger, plan.Name, ResizeText.Describe(resize));
 
                 // Save the resize before anything changes, so that the next run continues it.
-                await _controller.PublishAsync().ConfigureAwait(false);
+                await controller.PublishAsync().ConfigureAwait(false);
                 while (await TryRunAsync(run, isRetried, either.Token).ConfigureAwait(false) is { } error)
                 {
                     firstAttempt.TrySetException(new DistributedApplicationException(ResizeText.AddWarnings(
                         $"{error.TrimEnd('.')}. The resize continues in the background. To stop it, run 'cancel-resize'.", run.Warnings)));
-                    await Task.Delay(RetryDelay, _time, either.Token).ConfigureAwait(false);
+                    await Task.Delay(RetryDelay, services.Time, either.Token).ConfigureAwait(false);
                 }
 
-                HostingLog.Resized(_controller.Logger, topology.Name);
+                HostingLog.Resized(controller.Logger, plan.Name);
             }
             finally
             {
                 await (IsShuttingDown ? Task.CompletedTask : FinishAsync(run)).ConfigureAwait(false);
             }
 
-            firstAttempt.TrySetResult(ResizeText.DescribeResult(resize, topology, run.Warnings));
+            firstAttempt.TrySetResult(ResizeText.DescribeResult(resize, plan, run.Warnings));
         }
         catch (Exception failure)
         {
             var reason = failure is OperationCanceledException
                 ? "The resize was canceled. Nodes that were added and slots that were moved stay where they are."
-                : _controller.ReplaceAddresses(failure.Message);
+                : controller.ReplaceAddresses(failure.Message);
             if (!IsShuttingDown)
             {
-                HostingLog.NotResized(_controller.Logger, topology.Name, reason);
+                HostingLog.NotResized(controller.Logger, plan.Name, reason);
             }
 
             firstAttempt.TrySetException(new DistributedApplicationException(ResizeText.AddWarnings(reason, run.Warnings), failure));
@@ -162,8 +158,8 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
         }
         catch (RedisException failure) when (isRetried && failure is not RedisAdministrationException { IsPermanent: true })
         {
-            var error = _controller.ReplaceAddresses(failure.Message);
-            HostingLog.NotResized(_controller.Logger, topology.Name, error);
+            var error = controller.ReplaceAddresses(failure.Message);
+            HostingLog.NotResized(controller.Logger, plan.Name, error);
             Membership.ResizeStep = $"waiting to retry: {error}";
             return error;
         }
@@ -173,12 +169,12 @@ internal sealed class TopologyResizer(RedisTopologyResource topology, IServicePr
     {
         foreach (var warning in run.Warnings)
         {
-            HostingLog.ResizeWarning(_controller.Logger, topology.Name, warning);
+            HostingLog.ResizeWarning(controller.Logger, plan.Name, warning);
         }
 
         // A resize that ends early may have removed some nodes already.
         await run.StopNodesAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Membership.Resize = null;
-        await _controller.PublishAsync().ConfigureAwait(false);
+        await controller.PublishAsync().ConfigureAwait(false);
     }
 }

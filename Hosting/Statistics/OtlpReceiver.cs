@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Exporter;
 
 namespace RedisTopologies.Hosting.Statistics;
@@ -21,18 +18,16 @@ internal sealed class OtlpReceiver
     private OtlpReceiver(IReadOnlyDictionary<string, string?> variables) => _variables = variables;
 
     /// <summary>Finds the dashboard's OTLP endpoint. Returns null if the application has no dashboard.</summary>
-    public static async Task<OtlpReceiver?> FindAsync(IServiceProvider services, CancellationToken cancellationToken)
+    public static async Task<OtlpReceiver?> FindAsync(AppHostServices services, CancellationToken cancellationToken)
     {
-        if (services.GetRequiredService<DistributedApplicationModel>().Resources.All(resource => resource.Name != Dashboard))
+        if (services.Model.Resources.All(resource => resource.Name != Dashboard))
         {
             return null;
         }
 
         var placeholder = new ExecutableResource("telemetry", command: "none", workingDirectory: ".");
-        OtlpConfigurationExtensions.AddOtlpEnvironment(
-            placeholder, services.GetRequiredService<IConfiguration>(), services.GetRequiredService<IHostEnvironment>());
-        var context = new EnvironmentCallbackContext(
-            services.GetRequiredService<DistributedApplicationExecutionContext>(), placeholder, cancellationToken: cancellationToken);
+        OtlpConfigurationExtensions.AddOtlpEnvironment(placeholder, services.Configuration, services.Environment);
+        var context = new EnvironmentCallbackContext(services.Execution, placeholder, cancellationToken: cancellationToken);
         foreach (var annotation in placeholder.Annotations.OfType<EnvironmentCallbackAnnotation>())
         {
             await annotation.Callback(context).ConfigureAwait(false);

@@ -1,14 +1,15 @@
 using RedisLib;
 using RedisLib.Connections;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Statistics;
 
 /// <summary>Polls the data nodes of a topology for statistics every two seconds, using one connection per node.</summary>
-/// <param name="topology">The topology.</param>
+/// <param name="plan">The plan of the topology.</param>
 /// <param name="connect">Creates a connection to the node with the given name.</param>
 /// <param name="time">The time provider.</param>
 internal sealed class StatisticsPoller(
-    RedisTopologyResource topology, Func<string, CancellationToken, Task<NodeConnection>> connect, TimeProvider time) : IAsyncDisposable
+    TopologyPlan plan, Func<string, CancellationToken, Task<NodeConnection>> connect, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>
     /// The polling interval. It is short enough to show changes in load, and each poll costs a server about 50 microseconds.
@@ -49,7 +50,7 @@ internal sealed class StatisticsPoller(
 
     private async Task<TopologyStatistics> PollAsync(CancellationToken cancellationToken)
     {
-        var nodes = topology.Members.Where(node => !node.IsSentinel).Select(node => node.Name).ToArray();
+        var nodes = plan.DataMembers.ToArray();
         foreach (var former in _connections.Keys.Except(nodes).ToArray())
         {
             _connections.Remove(former, out var connection);

@@ -66,7 +66,7 @@ internal sealed class TopologyMetrics : IDisposable
     /// </summary>
     public static async Task SendAsync(
         RedisTopologyResource topology,
-        IServiceProvider services,
+        AppHostServices services,
         Func<TopologyStatistics> getStatistics,
         Func<RedisEndpoint, string> getName,
         ILogger logger,

@@ -1,5 +1,6 @@
 using Aspire.Hosting.Eventing;
 using Aspire.Hosting.Redis;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Tools;
 
@@ -13,7 +14,7 @@ internal static class AspireTools
     private const string CommanderHosts = "REDIS_HOSTS";
 
     public static void Connect(
-        DistributedApplicationModel model, IDistributedApplicationEventing eventing, IReadOnlyList<RedisTopologyResource> topologies)
+        DistributedApplicationModel model, IDistributedApplicationEventing eventing, IReadOnlyList<TopologyPlan> topologies)
     {
         if (topologies.Count == 0)
         {
@@ -42,7 +43,7 @@ internal static class AspireTools
         }
     }
 
-    private static EnvironmentCallbackAnnotation CommanderCallback(IReadOnlyList<RedisTopologyResource> topologies) =>
+    private static EnvironmentCallbackAnnotation CommanderCallback(IReadOnlyList<TopologyPlan> topologies) =>
         new((Dictionary<string, object> variables) =>
         {
             var others = variables.GetValueOrDefault(CommanderHosts) as string;
@@ -57,11 +58,12 @@ internal static class AspireTools
     /// Adds a link to the tool on each topology. Aspire hides the tool's resource in the dashboard and links to it from each server
     /// instead.
     /// </summary>
-    private static void Link(IResourceWithEndpoints tool, string text, IEnumerable<RedisTopologyResource> topologies)
+    private static void Link(IResourceWithEndpoints tool, string text, IEnumerable<TopologyPlan> topologies)
     {
         foreach (var topology in topologies)
         {
-            topology.Annotations.Add(new ResourceUrlAnnotation { Url = "/", DisplayText = text, Endpoint = tool.GetEndpoint("http") });
+            topology.Resource.Annotations.Add(
+                new ResourceUrlAnnotation { Url = "/", DisplayText = text, Endpoint = tool.GetEndpoint("http") });
         }
     }
 }

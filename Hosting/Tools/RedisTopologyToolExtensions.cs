@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 using RedisTopologies.Hosting.Tools;
 
@@ -87,10 +88,9 @@ public static class RedisTopologyToolExtensions
     private static IResourceBuilder<RedisTopologyToolResource> Add(
         IDistributedApplicationBuilder application, string name, ContainerTool tool)
     {
-        var container = application.AddResource(new RedisTopologyToolResource(name))
+        var container = application.AddResource(new RedisTopologyToolResource(name) { Configure = tool.Configure })
             .WithImage(tool.Image, tool.Tag)
             .WithHttpEndpoint(targetPort: tool.Port, name: RedisTopologyToolResource.EndpointName);
-        container.WithEnvironment(context => tool.Describe(context.EnvironmentVariables, container.Resource.Topologies));
         application.OnBeforeStart((starting, _) =>
         {
             // Set the registry only now, so that it isn't combined with an image that the AppHost has chosen.
@@ -111,7 +111,7 @@ public static class RedisTopologyToolExtensions
     /// <param name="Image">The image name.</param>
     /// <param name="Tag">The image tag.</param>
     /// <param name="Port">The port on which the tool listens inside its container.</param>
-    /// <param name="Describe">Adds the servers to the container's environment variables.</param>
+    /// <param name="Configure">Adds the servers to the container's environment variables.</param>
     private sealed record ContainerTool(
-        string Image, string Tag, int Port, Action<IDictionary<string, object>, IEnumerable<RedisTopologyResource>> Describe);
+        string Image, string Tag, int Port, Action<IDictionary<string, object>, IEnumerable<TopologyPlan>> Configure);
 }

@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Planning;
+
 namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>A resource that represents a containerized web tool for browsing the data of Redis topologies.</summary>
@@ -8,4 +10,7 @@ public sealed class RedisTopologyToolResource(string name) : ContainerResource(n
 
     /// <summary>Gets the topologies that the tool is configured to connect to.</summary>
     internal List<RedisTopologyResource> Topologies { get; } = [];
+
+    /// <summary>Gets the function that adds the servers of the topologies to the tool's environment variables.</summary>
+    internal Action<IDictionary<string, object>, IEnumerable<TopologyPlan>>? Configure { get; init; }
 }

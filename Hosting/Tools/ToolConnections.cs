@@ -6,8 +6,19 @@ namespace RedisTopologies.Hosting.Tools;
 /// <summary>Generates the environment variables that configure data browsing tools to connect to the nodes of topologies.</summary>
 internal static class ToolConnections
 {
+    /// <summary>Connects each tool to its topologies. The AppHost's own variables for the tool take precedence.</summary>
+    public static void Connect(DistributedApplicationModel model, IReadOnlyList<TopologyPlan> plans)
+    {
+        foreach (var tool in model.Resources.OfType<RedisTopologyToolResource>())
+        {
+            var topologies = tool.Topologies.SelectMany(topology => plans.Where(plan => plan.Resource == topology));
+            tool.Annotations.Insert(0, new EnvironmentCallbackAnnotation(
+                (Dictionary<string, object> variables) => tool.Configure?.Invoke(variables, topologies)));
+        }
+    }
+
     /// <summary>Adds the numbered environment variables that RedisInsight reads for each server, starting at 1.</summary>
-    public static void ConfigureRedisInsight(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies) =>
+    public static void ConfigureRedisInsight(IDictionary<string, object> variables, IEnumerable<TopologyPlan> topologies) =>
         ConfigureRedisInsight(variables, topologies, firstNumber: 1);
 
     /// <summary>
@@ -15,19 +26,19 @@ internal static class ToolConnections
     /// existing servers.
     /// </summary>
     public static void ConfigureRedisInsight(
-        IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies, int firstNumber)
+        IDictionary<string, object> variables, IEnumerable<TopologyPlan> topologies, int firstNumber)
     {
-        foreach (var (index, server) in GetServers(topologies).Index())
+        foreach (var (index, (plan, server)) in GetServers(topologies).Index())
         {
             var number = (index + firstNumber).ToString(CultureInfo.InvariantCulture);
-            var endpoint = GetEndpoint(server);
+            var endpoint = GetEndpoint(plan, server);
             variables[$"RI_REDIS_HOST{number}"] = endpoint.Property(EndpointProperty.Host);
             variables[$"RI_REDIS_PORT{number}"] = endpoint.Property(EndpointProperty.Port);
             variables[$"RI_REDIS_ALIAS{number}"] = server.Name;
             if (endpoint.TlsEnabled)
             {
                 variables[$"RI_REDIS_TLS{number}"] = "true";
-                variables[$"RI_REDIS_TLS_CA_BASE64{number}"] = server.Topology.Tls!.Authority!;
+                variables[$"RI_REDIS_TLS_CA_BASE64{number}"] = plan.Tls!.Client.Authority!;
             }
 
             if (server.Topology.PasswordParameter is { } password)
@@ -40,12 +51,12 @@ internal static class ToolConnections
     /// <summary>
     /// Sets the <c>REDIS_HOSTS</c> variable for Redis Commander, in the format <c>label:host:port:database:password,...</c>.
     /// </summary>
-    public static void ConfigureRedisCommander(IDictionary<string, object> variables, IEnumerable<RedisTopologyResource> topologies)
+    public static void ConfigureRedisCommander(IDictionary<string, object> variables, IEnumerable<TopologyPlan> topologies)
     {
         var hosts = new ReferenceExpressionBuilder();
-        foreach (var (index, server) in GetServers(topologies).Index())
+        foreach (var (index, (plan, server)) in GetServers(topologies).Index())
         {
-            var endpoint = GetEndpoint(server);
+            var endpoint = GetEndpoint(plan, server);
             if (endpoint.TlsEnabled)
             {
                 throw new DistributedApplicationException(
@@ -68,10 +79,10 @@ internal static class ToolConnections
     }
 
     /// <summary>Returns the endpoint of a node's container, or the gateway's endpoint for a process.</summary>
-    private static EndpointReference GetEndpoint(IRedisNodeResource server) =>
-        new(server is ContainerResource ? server : AnnouncedEndpoints.Of(server), RedisTopologyResource.EndpointName);
+    private static EndpointReference GetEndpoint(TopologyPlan plan, IRedisNodeResource server) =>
+        new(server is ContainerResource ? server : plan.GetAnnouncedResource(server), RedisTopologyResource.EndpointName);
 
     /// <summary>Returns the data nodes of the topologies. Sentinels are excluded because they have no data to browse.</summary>
-    private static IEnumerable<IRedisNodeResource> GetServers(IEnumerable<RedisTopologyResource> topologies) =>
-        topologies.SelectMany(topology => topology.Members).Where(node => !node.IsSentinel);
+    private static IEnumerable<(TopologyPlan Plan, IRedisNodeResource Server)> GetServers(IEnumerable<TopologyPlan> topologies) =>
+        topologies.SelectMany(plan => plan.Members.Where(node => !node.IsSentinel).Select(node => (plan, node)));
 }

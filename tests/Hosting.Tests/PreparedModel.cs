@@ -1,6 +1,7 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Running;
 
 namespace Hosting.Tests;
 
@@ -21,8 +22,11 @@ internal static class PreparedModel
         return application;
     }
 
-    /// <summary>Creates the topology's nodes and returns the topology plan.</summary>
-    public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.NodesInModel!.Create().Plan;
+    /// <summary>Creates the topology's nodes unless they exist, and returns the topology plan.</summary>
+    public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.NodesInModel!.Create();
+
+    public static RunningTopology Running(this IServiceProvider services, string topology) =>
+        services.GetRequiredService<RunningTopologies>()[topology];
 
     /// <summary>Runs the resource's environment callbacks and returns the variables without resolving their values.</summary>
     public static async Task<Dictionary<string, object>> VariablesAsync(

@@ -4,14 +4,15 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Faults.Callers;
 
 /// <summary>Finds the owner of a socket on Linux: netlink reports the socket's inode, and <c>/proc</c> lists each process's.</summary>
 /// <remarks>Reading <c>/proc/net/tcp</c> instead would take milliseconds for each connection. See sock_diag(7) for the messages.</remarks>
 [SupportedOSPlatform("linux")]
-internal sealed partial class LinuxProcessLookup(RedisTopologyResource topology, ResourceNotificationService notifications)
-    : ProcessLookup(topology, notifications)
+internal sealed partial class LinuxProcessLookup(TopologyPlan plan, ResourceNotificationService notifications)
+    : ProcessLookup(plan, notifications)
 {
     private const int NetlinkFamily = 16;
     private const int DatagramCloseOnExec = 2 | 0x80000;

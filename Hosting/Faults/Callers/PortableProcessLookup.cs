@@ -1,11 +1,12 @@
 using System.Net;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Faults.Callers;
 
 /// <summary>Finds the owner of a socket with <c>netstat</c> on Windows and with <c>lsof</c> on other systems.</summary>
-internal sealed class PortableProcessLookup(RedisTopologyResource topology, ResourceNotificationService notifications)
-    : ProcessLookup(topology, notifications)
+internal sealed class PortableProcessLookup(TopologyPlan plan, ResourceNotificationService notifications)
+    : ProcessLookup(plan, notifications)
 {
     /// <summary>The timeout for listing the connections, which normally takes a fraction of a second.</summary>
     private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Faults.Callers;
 
 /// <summary>Determines which process node, if any, opened a connection to the relay, by finding the owner of the caller's socket.</summary>
 /// <remarks>Container nodes need no lookup, because each one's connections arrive through its own tunnel.</remarks>
-internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNotificationService notifications)
+internal abstract class ProcessLookup(TopologyPlan plan, ResourceNotificationService notifications)
 {
     /// <summary>The name of the resource property that holds a node's process ID.</summary>
     private const string IdProperty = "executable.pid";
@@ -18,10 +19,10 @@ internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNo
 
     private volatile bool _isVerified;
 
-    public static ProcessLookup Create(RedisTopologyResource topology, ResourceNotificationService notifications) =>
+    public static ProcessLookup Create(TopologyPlan plan, ResourceNotificationService notifications) =>
         Platform.HasSocketDiagnostics
-            ? new LinuxProcessLookup(topology, notifications)
-            : new PortableProcessLookup(topology, notifications);
+            ? new LinuxProcessLookup(plan, notifications)
+            : new PortableProcessLookup(plan, notifications);
 
     /// <summary>Checks that lookups work, by opening a connection within this process and looking up its owner.</summary>
     /// <exception cref="IOException">Lookups don't work on this machine.</exception>
@@ -47,7 +48,7 @@ internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNo
     /// <exception cref="IOException">The lookup failed.</exception>
     public async Task<IRedisNodeResource?> FindNodeAsync(IPEndPoint remote, IPEndPoint local)
     {
-        var starting = topology.Nodes.Where(node => notifications.TryGetCurrentState(node.Name, out var now) && IsStarting(now)).ToArray();
+        var starting = plan.Nodes.Where(node => notifications.TryGetCurrentState(node.Name, out var now) && IsStarting(now)).ToArray();
         var node = await FindRunningNodeAsync(remote, local).ConfigureAwait(false);
         if (node is not null || starting.Length == 0)
         {
@@ -75,7 +76,7 @@ internal abstract class ProcessLookup(RedisTopologyResource topology, ResourceNo
     private async Task<IRedisNodeResource?> FindRunningNodeAsync(IPEndPoint remote, IPEndPoint local)
     {
         var nodes = new Dictionary<string, IRedisNodeResource>(StringComparer.Ordinal);
-        foreach (var node in topology.Nodes)
+        foreach (var node in plan.Nodes)
         {
             if (notifications.TryGetCurrentState(node.Name, out var now) && GetId(now) is { } id
                 && !KnownResourceStates.TerminalStates.Contains(now.Snapshot.State?.Text))

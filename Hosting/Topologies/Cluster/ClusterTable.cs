@@ -2,6 +2,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
@@ -13,7 +14,7 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
 {
     private static readonly string[] Columns = ["node", "role", "master", "slots", "flags", "link"];
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Members;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) => ClusterNodesReply.Command;
 

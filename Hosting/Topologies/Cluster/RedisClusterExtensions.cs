@@ -40,7 +40,7 @@ public static partial class RedisTopologyBuilderExtensions
         Action<IResourceBuilder<RedisClusterResource>>? configure = null,
         int masters = 3,
         int replicasPerMaster = 1) =>
-        RedisHandle.Upgrade(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+        RedisConversion.Convert(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a Redis Cluster, with fault injection turned on.
@@ -61,7 +61,8 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateClusterSize(masters, replicasPerMaster);
-        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+        return RedisConversion.RunAs(
+            builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
     }
 
     private static void ValidateClusterSize(int masters, int replicasPerMaster)

@@ -1,5 +1,5 @@
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Resizing;
+using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -9,9 +9,8 @@ internal static class MembershipCommands
     public const string AddNode = "add-node";
     public const string RemoveNode = "remove-node";
 
-    public static void AddToGroup(IResourceBuilder<RedisTopologyResource> builder)
+    public static void AddToGroup(IResourceBuilder<RedisTopologyResource> builder, RunningTopology group)
     {
-        var group = builder.Resource;
         builder.AddCommand(AddNode, "Add node", context => ResizeCommands.ExecuteAsync(context, group, rules => rules.AddReplica()), new()
         {
             Description = "Starts the next spare node, adds it to the Raft group and waits until it becomes a voter.",
@@ -21,20 +20,20 @@ internal static class MembershipCommands
         builder.AddAlias(ResizeCommands.AddReplica, AddNode);
     }
 
-    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node) =>
-        node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, node.Resource), new CommandOptions
+    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node, RunningTopology group) =>
+        node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, group, node.Resource.Name), new CommandOptions
         {
             Description =
                 "Removes the node from the Raft group and stops it. A leader transfers leadership first. You can add the node again later.",
             ConfirmationMessage =
-                $"Remove {node.Resource.Name} from {node.Resource.Topology.Name}? The remaining nodes keep running, and no data is lost.",
+                $"Remove {node.Resource.Name} from {group.Name}? The remaining nodes keep running, and no data is lost.",
             IconName = "SubtractCircle",
-            UpdateState = _ => IsMember(node.Resource) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
+            UpdateState = _ =>
+                group.Plan.Membership.Includes(node.Resource.Name) ? ResourceCommandState.Enabled : ResourceCommandState.Hidden,
         });
 
-    private static Task<ExecuteCommandResult> RemoveAsync(ExecuteCommandContext context, IRedisNodeResource node) => IsMember(node)
-        ? ResizeCommands.ExecuteAsync(context, node.Topology, rules => rules.RemoveReplica(node.Name))
-        : Task.FromResult(CommandResults.Failure($"{node.Name} isn't part of the Raft group {node.Topology.Name}."));
-
-    private static bool IsMember(IRedisNodeResource node) => node.Topology.Plan!.Membership.Includes(node.Name);
+    private static Task<ExecuteCommandResult> RemoveAsync(ExecuteCommandContext context, RunningTopology group, string node) =>
+        group.Plan.Membership.Includes(node)
+            ? ResizeCommands.ExecuteAsync(context, group, rules => rules.RemoveReplica(node))
+            : Task.FromResult(CommandResults.Failure($"{node} isn't part of the Raft group {group.Name}."));
 }

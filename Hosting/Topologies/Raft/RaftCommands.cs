@@ -1,8 +1,8 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
@@ -19,8 +19,8 @@ internal static class RaftCommands
 
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
 
-    public static void AddToGroup(IResourceBuilder<RedisTopologyResource> group) =>
-        group.AddCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group.Resource), new CommandOptions
+    public static void AddToGroup(IResourceBuilder<RedisTopologyResource> builder, RunningTopology group) =>
+        builder.AddCommand(TakeSnapshot, "Take snapshot", context => TakeSnapshotAsync(context, group), new CommandOptions
         {
             Description = "Takes a snapshot on every reachable node and compacts its Raft log.",
             IconName = "Camera",
@@ -29,13 +29,13 @@ internal static class RaftCommands
 
     /// <inheritdoc cref="RedisTopologyResource.SelfPartition"/>
     public static Task<ExecuteCommandResult> SetPartitionedAsync(
-        ExecuteCommandContext context, IRedisNodeResource node, bool isPartitioned) =>
-        isPartitioned ? PartitionAsync(context, node) : HealAsync(context, node);
+        RunningTopology group, IRedisNodeResource node, bool isPartitioned, CancellationToken cancellationToken) =>
+        isPartitioned ? PartitionAsync(group.Controller, node, cancellationToken) : HealAsync(group.Controller, node, cancellationToken);
 
-    private static async Task<ExecuteCommandResult> TakeSnapshotAsync(ExecuteCommandContext context, RedisTopologyResource group)
+    private static async Task<ExecuteCommandResult> TakeSnapshotAsync(ExecuteCommandContext context, RunningTopology group)
     {
-        var controller = context.Services.GetRequiredKeyedService<TopologyController>(group.Name);
-        var nodes = group.DataNodes.Where(node =>
+        var controller = group.Controller;
+        var nodes = group.Plan.DataNodes.Where(node =>
             controller.GetNodeDescription(node.Name) is { Role: not NodeRole.Unknown, Raft.Id: not 0 })
             .ToArray();
         var replies = await Task.WhenAll(nodes.Select(node =>
@@ -52,10 +52,10 @@ internal static class RaftCommands
     /// <summary>
     /// Simulates a network partition between a node and its current peers. Nodes that join the group later can still reach the node.
     /// </summary>
-    private static async Task<ExecuteCommandResult> PartitionAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> PartitionAsync(
+        TopologyController controller, IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var controller = NodeCommands.GetController(context, node);
-        var info = await controller.QueryAsync(node.Name, RaftPeers.InfoCommand, NodeTimeout, context.CancellationToken)
+        var info = await controller.QueryAsync(node.Name, RaftPeers.InfoCommand, NodeTimeout, cancellationToken)
             .ConfigureAwait(false);
         if (info.Reply is not { } reply)
         {
@@ -72,7 +72,7 @@ internal static class RaftCommands
             node.Name,
             RedisCommand.Create("RAFT.DEBUG", ["CUTOFF", .. peers]),
             NodeTimeout,
-            context.CancellationToken).ConfigureAwait(false);
+            cancellationToken).ConfigureAwait(false);
         if (cut.Reply is null)
         {
             return CommandResults.Failure($"{node.Name}: {cut.Error}");
@@ -82,10 +82,10 @@ internal static class RaftCommands
         return CommandResults.Success($"{node.Name} is partitioned from its peers");
     }
 
-    private static async Task<ExecuteCommandResult> HealAsync(ExecuteCommandContext context, IRedisNodeResource node)
+    private static async Task<ExecuteCommandResult> HealAsync(
+        TopologyController controller, IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var controller = NodeCommands.GetController(context, node);
-        var healed = await controller.QueryAsync(node.Name, HealCommand, NodeTimeout, context.CancellationToken).ConfigureAwait(false);
+        var healed = await controller.QueryAsync(node.Name, HealCommand, NodeTimeout, cancellationToken).ConfigureAwait(false);
         if (healed.Reply is null)
         {
             return CommandResults.Failure($"{node.Name}: {healed.Error}");

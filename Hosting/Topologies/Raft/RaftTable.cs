@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
@@ -18,7 +19,7 @@ internal sealed class RaftTable() : NodeTable("show-raft", "Show Raft group")
         ["raft_node_id", "raft_role", "raft_current_term", "raft_commit_index", "raft_last_applied_index", "raft_log_entries",
             "raft_snapshot_last_idx", "raft_elections_won"];
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Members;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Members;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) => RaftPeers.InfoCommand;
 

@@ -51,7 +51,7 @@ public static partial class RedisTopologyBuilderExtensions
         Action<IResourceBuilder<RedisRaftResource>>? configure = null,
         int nodes = 3,
         int spareNodes = 0) =>
-        RedisHandle.Upgrade(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+        RedisConversion.Convert(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a Raft group of RaftNode servers, with fault injection turned on.
@@ -72,7 +72,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateRaftSize(nodes, spareNodes);
-        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
     }
 
     private static void ValidateRaftSize(int nodes, int spareNodes)

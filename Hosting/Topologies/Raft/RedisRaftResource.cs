@@ -6,6 +6,7 @@ using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -67,7 +68,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string PartitionWarning => "Without a quorum, the node can't serve reads or writes.";
 
-    internal override Func<ExecuteCommandContext, IRedisNodeResource, bool, Task<ExecuteCommandResult>> SelfPartition =>
+    internal override Func<RunningTopology, IRedisNodeResource, bool, CancellationToken, Task<ExecuteCommandResult>> SelfPartition =>
         RaftCommands.SetPartitionedAsync;
 
     internal override bool ReplicatesOverBus => true;
@@ -114,11 +115,12 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => RaftStatus.GetStatistics(node);
 
-    internal override void AddCommands(IResourceBuilder<RedisTopologyResource> topology)
+    internal override void AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
-        MembershipCommands.AddToGroup(topology);
-        RaftCommands.AddToGroup(topology);
+        MembershipCommands.AddToGroup(builder, topology);
+        RaftCommands.AddToGroup(builder, topology);
     }
 
-    internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node) => MembershipCommands.AddToNode(node);
+    internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology) =>
+        MembershipCommands.AddToNode(node, topology);
 }

@@ -35,7 +35,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IResourceBuilder<RedisResource> builder,
         Action<IResourceBuilder<RedisReplicationResource>>? configure = null,
         int replicas = 2) =>
-        RedisHandle.Upgrade(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+        RedisConversion.Convert(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a master with replicas, with fault injection turned on.
@@ -54,7 +54,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateReplicationSize(replicas);
-        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
     }
 
     private static void ValidateReplicationSize(int replicas) => ArgumentOutOfRangeException.ThrowIfNegative(replicas);

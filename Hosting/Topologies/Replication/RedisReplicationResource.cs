@@ -5,6 +5,7 @@ using RedisTopologies.Hosting.LivePage;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Topologies.Replication;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -30,9 +31,11 @@ public sealed class RedisReplicationResource(string name, int replicas) : RedisT
 
     internal override bool NeedsOperator => true;
 
-    internal override void AddCommands(IResourceBuilder<RedisTopologyResource> topology) => OperatorCommands.AddToTopology(topology);
+    internal override void AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
+        OperatorCommands.AddToTopology(builder, topology);
 
-    internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node) => OperatorCommands.AddToNode(node);
+    internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology) =>
+        OperatorCommands.AddToNode(node, topology);
 
     internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
         configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));

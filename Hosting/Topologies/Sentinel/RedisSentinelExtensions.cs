@@ -37,7 +37,7 @@ public static partial class RedisTopologyBuilderExtensions
         Action<IResourceBuilder<RedisSentinelResource>>? configure = null,
         int replicas = 2,
         int sentinels = 3) =>
-        RedisHandle.Upgrade(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+        RedisConversion.Convert(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a master with replicas and sentinels, with fault injection turned on.
@@ -58,7 +58,7 @@ public static partial class RedisTopologyBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ValidateSentinelSize(replicas, sentinels);
-        return RedisHandle.RunAs(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
     }
 
     private static void ValidateSentinelSize(int replicas, int sentinels)

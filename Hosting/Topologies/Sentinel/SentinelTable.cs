@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
@@ -11,7 +12,7 @@ internal sealed class SentinelTable() : NodeTable("show-sentinels", "Show sentin
     private static readonly string[] Columns = ["master", "flags", "replicas", "other sentinels", "quorum", "epoch"];
     private static readonly string[] Fields = ["flags", "num-slaves", "num-other-sentinels", "quorum", "config-epoch"];
 
-    public override IReadOnlyList<IRedisNodeResource> GetNodes(RedisTopologyResource topology) => topology.Sentinels;
+    public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Sentinels;
 
     public override RedisCommand GetQuery(RedisTopologyResource topology) =>
         RedisCommand.Create("SENTINEL", "MASTER", topology.ServiceName!);

@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Commands;
+using RedisTopologies.Hosting.Lifecycle;
 
 namespace Hosting.Tests.Commands;
 
@@ -24,10 +25,9 @@ public sealed class LifecycleCommandsTests : IDisposable
     public async Task A_node_that_does_not_stop_is_reported_after_the_timeout(bool hangs)
     {
         const string Command = "stop-without-effect";
-        var step = new LifecycleCommands.NodeStep(Command, _ => true, KnownResourceStates.TerminalStates, TimeSpan.FromMilliseconds(200));
+        var step = new NodeStep(Command, _ => true, KnownResourceStates.TerminalStates, TimeSpan.FromMilliseconds(200));
         var builder = TestApplication.NewBuilder();
-        var added = builder.AddRedisReplication("cache", replicas: 0).WithRuntime(RedisRuntime.Process);
-        var topology = added.Resource;
+        var topology = builder.AddRedisReplication("cache", replicas: 0).WithRuntime(RedisRuntime.Process).Resource;
         foreach (var node in topology.DataNodes.Cast<RedisNodeProcessResource>())
         {
             builder.CreateResourceBuilder(node).WithCommand(
@@ -41,17 +41,12 @@ public sealed class LifecycleCommandsTests : IDisposable
                 new CommandOptions());
         }
 
-        added.WithCommand(
-            "probe",
-            "Probe",
-            async context => (await LifecycleCommands.RunOnNodesAsync(context, topology.DataNodes, step))!,
-            new CommandOptions());
         await using var application = await BuildAsync(builder, topology, KnownResourceStates.Running);
 
-        var result = await application.ResourceCommands.ExecuteCommandAsync(topology, "probe", _timeout.Token);
+        var result = await step.RunAsync(application.Services.Running("cache").Services, topology.DataNodes, _timeout.Token);
 
-        Assert.Equal(
-            "The command stop-without-effect had no effect on cache-1 within 0.2 s. Check the node's console log.", result.Message);
+        Assert.False(result!.Success);
+        Assert.All([Command, "cache-1", "0.2 s"], term => Assert.Contains(term, result.Message));
     }
 
     public void Dispose() => _timeout.Dispose();
@@ -60,8 +55,7 @@ public sealed class LifecycleCommandsTests : IDisposable
     private static async Task<DistributedApplication> BuildAsync(
         IDistributedApplicationBuilder builder, RedisTopologyResource topology, string state)
     {
-        Assert.NotEmpty(topology.Nodes);
-        var application = builder.Build();
+        var application = await builder.PrepareAsync();
         foreach (var node in topology.Nodes)
         {
             await application.ResourceNotifications.PublishUpdateAsync(node, snapshot => snapshot with { State = state });

@@ -3,7 +3,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Slots;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Running;
 
 namespace Hosting.Tests.Dashboard;
 
@@ -31,8 +31,8 @@ public sealed class NodeStatusTests
         NodeStatus.GetProperties(Topology, new NodeDescription(First, NodeRole.Unknown, null, [], "It is gone."), default, Names));
 
     [Fact]
-    public void The_summary_counts_nodes_and_names_the_master() =>
-        Assert.Equal("1 of 2 up, master cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names));
+    public void The_summary_counts_nodes_and_names_the_master() => Assert.Equal(
+        "1 of 2 up, master cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names, isRetired: false));
 
     [Fact]
     public void Node_addresses_in_an_error_are_replaced_with_node_names() => Assert.Equal(

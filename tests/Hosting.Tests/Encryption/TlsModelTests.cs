@@ -58,10 +58,10 @@ public sealed class TlsModelTests
     {
         var cache = Server("cache").WithTls().Resource;
         var variables = new Dictionary<string, object>();
-        ToolConnections.ConfigureRedisInsight(variables, [cache]);
+        ToolConnections.ConfigureRedisInsight(variables, [cache.CreatePlan()]);
         Assert.Equal("true", variables["RI_REDIS_TLS1"]);
         Assert.Equal(cache.Tls!.Authority, variables["RI_REDIS_TLS_CA_BASE641"]);
-        Assert.Throws<DistributedApplicationException>(() => ToolConnections.ConfigureRedisCommander(variables, [cache]));
+        Assert.Throws<DistributedApplicationException>(() => ToolConnections.ConfigureRedisCommander(variables, [cache.CreatePlan()]));
     }
 
     [Fact]

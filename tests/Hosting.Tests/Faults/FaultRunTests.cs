@@ -55,13 +55,13 @@ public sealed class FaultRunTests
     {
         var builder = TestApplication.NewBuilder();
         var topology = builder.AddRedisSentinel("cache").WithRuntime(RedisRuntime.Process).Resource;
+        await using var application = await builder.PrepareAsync();
         Assert.DoesNotContain(
             topology.Nodes.SelectMany(node => node.Annotations.OfType<ResourceCommandAnnotation>()),
             command => command.Name is FaultCommands.Partition or FaultCommands.AddLatency);
-        Assert.Empty(topology.Plan!.Faults.DirectPorts);
+        Assert.Empty(topology.CreatePlan().Faults.DirectPorts);
 
-        await using var application = builder.Build();
-        var faults = application.Services.GetRequiredKeyedService<TopologyController>("cache").Faults;
+        var faults = application.Services.Running("cache").Controller.Faults;
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => faults.InjectAsync(new NetworkFault.Partition("cache-1"), CancellationToken.None));
         Assert.Contains("Call WithFaultInjection()", failure.Message, StringComparison.Ordinal);
@@ -78,7 +78,7 @@ public sealed class FaultRunTests
     private static async Task CheckBypassAsync(RedisRuntime runtime, string masterHost)
     {
         await using var application = await StartAsync(builder => builder.AddRedisReplication("cache", replicas: 1), tls: false, runtime);
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         using var noRepairs = controller.RepairSuspension.Suspend();
         var directPort = application.Resource<IRedisNodeResource>("cache-1").GetDirectEndpoint().Port;
         await application.RunAsync("cache-2", "REPLICAOF", masterHost, directPort);
@@ -95,7 +95,7 @@ public sealed class FaultRunTests
     private static async Task CheckFailoverAsync(RedisMode mode, bool tls, RedisRuntime runtime)
     {
         await using var application = await StartAsync(builder => TestTopologies.Add(builder, mode), tls, runtime);
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         var primary = controller.Description!.Masters[0];
         var name = controller.GetName(primary);
 
@@ -115,7 +115,7 @@ public sealed class FaultRunTests
     private static async Task CheckEveryFaultAsync(bool tls, RedisRuntime runtime)
     {
         await using var application = await StartAsync(builder => builder.AddRedisReplication("cache", replicas: 1), tls, runtime);
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         var options = await controller.GetConnectionOptionsAsync("cache-1", Timeout, application.Deadline);
         Assert.StartsWith($"{options.Endpoint},", Normalize(await application.ConnectionStringAsync("cache")), StringComparison.Ordinal);
         await using var client = new NodeConnection(options with { ConnectTo = null });

@@ -21,7 +21,7 @@ public sealed class DataImportTests : IDisposable
         var interrupted = TestApplication.NewBuilder();
         Add(interrupted, RedisMode.MasterReplica);
         await (await interrupted.PrepareAsync()).DisposeAsync();
-        interrupted.Resources.OfType<RedisTopologyResource>().Single().Plan!.Directory.Dispose();
+        interrupted.Resources.OfType<RedisTopologyResource>().Single().CreatePlan().Directory.Dispose();
         foreach (var expected in (string[])["first", "second"])
         {
             await using var application = await TestApplication.BeginAsync(builder => Add(builder, RedisMode.MasterReplica));
@@ -112,7 +112,7 @@ public sealed class DataImportTests : IDisposable
         RedisTopologyResource? topology = null;
         var log = await PrepareAsync(builder => AddRaft(builder, raft => topology = raft.WithDataBindMount(own).Resource));
 
-        Assert.Equal(own, topology!.Plan!.Directory.Path);
+        Assert.Equal(own, topology!.CreatePlan().Directory.Path);
         Assert.Contains(log, line => line.Text.Contains("the topology has its own storage", StringComparison.Ordinal));
 
         void AddRaft(IDistributedApplicationBuilder builder, Action<IResourceBuilder<RedisRaftResource>>? configure) => _ = isMountedFirst

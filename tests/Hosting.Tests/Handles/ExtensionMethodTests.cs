@@ -60,7 +60,7 @@ public sealed class ExtensionMethodTests
         var failure = await Record.ExceptionAsync(async () =>
         {
             var topology = add(builder);
-            topology.Handle?.ApplyChanges();
+            topology.Handle?.CopySettings();
             if (topology.Settings.Runtime == RedisRuntime.Auto)
             {
                 topology.Settings.Runtime = RedisRuntime.Process;

@@ -96,9 +96,9 @@ internal static class MethodExpectations
             .WorksAsync(async p => await (await p.GetVariablesAsync("other")).ValueAsync("ConnectionStrings__cache") == "own"),
         ["WithPassword"] = On(r => r.WithPassword(r.ApplicationBuilder.AddParameter("own", "secret")))
             .Works(p => p.Topology.PasswordParameter?.Name == "own"),
-        ["WithHostPort"] = On(r => r.WithHostPort(7123)).Works(p => p.Topology.Primary!.Port == 7123),
+        ["WithHostPort"] = On(r => r.WithHostPort(7123)).Works(p => p.Topology.PrimaryReference.Port == 7123),
         ["GetEndpoint"] = On(r => Other(r).WithEnvironment("OWN", r.GetEndpoint("tcp"))).WorksAsync(async p =>
-            await (await p.GetVariablesAsync("other")).ValueAsync("OWN") == $"redis://localhost:{p.Topology.Plan!.RelayPort}"),
+            await (await p.GetVariablesAsync("other")).ValueAsync("OWN") == $"redis://localhost:{p.Topology.CreatePlan().RelayPort}"),
         ["WithEndpoint"] = On(r => r.WithEndpoint(targetPort: 9121, name: "metrics")).Fails(NoEndpoint),
         ["WithHttpEndpoint"] = On(r => r.WithHttpEndpoint(targetPort: 80)).Fails(NoEndpoint),
         ["WithHttpsEndpoint"] = On(r => r.WithHttpsEndpoint(targetPort: 443)).Fails(NoEndpoint),
@@ -134,7 +134,8 @@ internal static class MethodExpectations
             .Works(p => p.Topology.Settings.Snapshots == new SnapshotInterval(TimeSpan.FromSeconds(7), 3)),
         ["WithDataVolume"] = On(r => r.WithDataVolume("own"))
             .Works(p => p.Topology.Settings is { UseDataVolumes: true, VolumeName: "own" }),
-        ["WithDataBindMount"] = On(r => r.WithDataBindMount("own")).Works(p => Path.GetFileName(p.Topology.Plan!.Directory.Path) == "own"),
+        ["WithDataBindMount"] = On(r => r.WithDataBindMount("own"))
+            .Works(p => Path.GetFileName(p.Topology.CreatePlan().Directory.Path) == "own"),
         ["WithEnvironment"] = On(r => r.WithEnvironment("OWN", "yes")).WorksAsync(p => NodeHasAsync(p, "OWN")),
         ["WithReference"] = On(r => r.WithReference(r.ApplicationBuilder.CreateResourceBuilder(Text(r))))
             .WorksAsync(p => NodeHasAsync(p, "ConnectionStrings__text")),
@@ -228,7 +229,7 @@ internal static class MethodExpectations
     }
 
     private static bool IsPersistent(PreparedTopology p) =>
-        p.Topology.Plan!.Directory.IsPersistent && p.Topology.Nodes.All(node => NodeLifetime.IsPersistent(node));
+        p.Topology.CreatePlan().Directory.IsPersistent && p.Topology.Nodes.All(node => NodeLifetime.IsPersistent(node));
 
     private static bool IsRelated(PreparedTopology p) =>
         p.Has<ResourceRelationshipAnnotation>(relation => relation.Resource.Name == "other");

@@ -22,7 +22,7 @@ public sealed class RunAsTests
         await using var application = await builder.PrepareAsync();
 
         var topology = redis.AsTopology().Resource;
-        Assert.Equal((mode, nodes, true), (topology.Mode, topology.Nodes.Count(), topology.Plan!.Faults.HasRelay));
+        Assert.Equal((mode, nodes, true), (topology.Mode, topology.Nodes.Count(), topology.CreatePlan().Faults.HasRelay));
     }
 
     [Fact]

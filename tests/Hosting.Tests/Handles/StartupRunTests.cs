@@ -116,7 +116,7 @@ public sealed class StartupRunTests
             await application.WaitUntilHealthyAsync(name);
             var topology = application.Resource<RedisTopologyResource>(name);
             processes.AddRange(await Task.WhenAll(topology.Nodes.Select(node => ProcessIdAsync(application, node))));
-            ports.AddRange(topology.DataNodes.Select(node => $"{topology.Plan!.GetPorts(node.Name).Port}"));
+            ports.AddRange(topology.DataNodes.Select(node => $"{topology.CreatePlan().GetPorts(node.Name).Port}"));
             return application;
         }
 
@@ -148,7 +148,7 @@ public sealed class StartupRunTests
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithTls(tls).WithRepl());
         var options = await ReplCommand.GetLaunchOptionsAsync(
-            application.Resource<IRedisNodeResource>("cache-1"), application.Services, application.Deadline);
+            application.Services.Running("cache"), application.Resource<IRedisNodeResource>("cache-1"), application.Deadline);
 
         string[] variables = [.. options.EnvironmentVariables.Select(variable => $"{variable.Key}={variable.Value}")];
         Assert.Equal(

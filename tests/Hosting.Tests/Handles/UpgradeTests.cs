@@ -40,11 +40,11 @@ public sealed class UpgradeTests
         await using var application = await _builder.PrepareAsync();
 
         var variables = await app.VariablesAsync(_builder.ExecutionContext);
-        var relay = $"{direct.Resource.Plan!.RelayPort}";
+        var relay = $"{direct.Resource.CreatePlan().RelayPort}";
         Assert.Equal("{direct-sentinel-1.bindings.tcp.port}", ((ReferenceExpression)variables["DIRECT_PORT"]).ValueExpression);
         Assert.EndsWith($"@localhost:{relay}", await variables.ValueAsync("DIRECT_PRIMARYURI"), StringComparison.Ordinal);
         Assert.Equal(relay, await variables.ValueAsync("HANDLE_PORT"));
-        Assert.Equal($"{upgraded.AsTopology().Resource.Plan!.RelayPort}", await variables.ValueAsync("UPGRADED_PORT"));
+        Assert.Equal($"{upgraded.AsTopology().Resource.CreatePlan().RelayPort}", await variables.ValueAsync("UPGRADED_PORT"));
         Assert.Equal(await upgraded.Resource.UriExpression.GetValueAsync(default), await variables.ValueAsync("UPGRADED_URI"));
     }
 
@@ -90,7 +90,7 @@ public sealed class UpgradeTests
         topology.WithPassword(null).WithTls();
         await using var application = await _builder.PrepareAsync();
 
-        Assert.Equal($"rediss://localhost:{topology.Resource.Plan!.RelayPort}", await uri.GetValueAsync(default));
+        Assert.Equal($"rediss://localhost:{topology.Resource.CreatePlan().RelayPort}", await uri.GetValueAsync(default));
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class MasterTrackerTests
         var topology = mode == RedisMode.Sentinel
             ? EnsureNodes(builder.AddRedisSentinel("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource)
             : EnsureNodes(builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource);
-        var memory = new MasterTracker(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterTracker(topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
 
         memory.Observe(
             new TopologyDescription(mode, TopologyHealth.Degraded, [], [Second], [], [Master(First), Master(Second)]),

@@ -27,7 +27,7 @@ public sealed class NodeStatesTests
         await using var application = builder.Build();
         using var limit = new CancellationTokenSource(Deadline);
 
-        var ended = NodeStates.WaitForAnyExitAsync(application.ResourceNotifications, topology, limit.Token);
+        var ended = NodeStates.WaitForAnyExitAsync(application.ResourceNotifications, topology.CreatePlan(), limit.Token);
         await application.ResourceNotifications.PublishUpdateAsync(
             topology.DataNodes[1], snapshot => snapshot with { State = state, ExitCode = exitCode });
 

@@ -22,12 +22,12 @@ public sealed class TopologyWatcherTests : IDisposable
         var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource;
         Assert.Equal(2, topology.Nodes.Count());
         await using var application = builder.Build();
-        var publisher = new DashboardUpdater(topology, application.ResourceNotifications, TimeProvider.System);
+        var publisher = new DashboardUpdater(topology.CreatePlan(), application.ResourceNotifications, TimeProvider.System);
         publisher.SetEndpoints(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterTracker(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterTracker(topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
         var administrator = new ManualAdministrator();
         using var watcher = new TopologyWatcher(
-            topology,
+            topology.CreatePlan(),
             administrator,
             publisher,
             memory,
@@ -56,15 +56,15 @@ public sealed class TopologyWatcherTests : IDisposable
         var topology = builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process)
             .WithDataDirectory(_path).Resource;
         await using var application = builder.Build();
-        var publisher = new DashboardUpdater(topology, application.ResourceNotifications, TimeProvider.System);
+        var publisher = new DashboardUpdater(topology.CreatePlan(), application.ResourceNotifications, TimeProvider.System);
         publisher.SetEndpoints(new() { ["cache-1"] = First, ["cache-2"] = Second });
-        var memory = new MasterTracker(topology, topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var memory = new MasterTracker(topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
         var administrator = new BlockingAdministrator
         {
             Description = Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded },
         };
         using var watcher = new TopologyWatcher(
-            topology,
+            topology.CreatePlan(),
             administrator,
             publisher,
             memory,

@@ -17,17 +17,17 @@ public sealed class RemedyTests
             return builder.AddRedisReplication("cache", replicas: 0).WithSpareNodes(3).WithFaultInjection();
         });
         using var page = await LivePageClient.CreateAsync(application);
-        var cache = application.Resource<RedisTopologyResource>("cache");
+        var cache = application.Services.Running("cache");
         var plan = new ExperimentPlan(ExperimentFault.DropReply, [Remedy.Wait, Remedy.MinReplicas]);
         async Task<string> GetMaxLagAsync(string node) =>
             (await application.RunAsync(node, "CONFIG", "GET", "min-replicas-max-lag")).AsMap().Single().Value.AsString();
 
         // A spare node isn't a replica.
-        Assert.Contains("no replica", Assert.Single(Experiment.FindSkips(plan, [cache], application.Services)).Reason);
+        Assert.Contains("no replica", Assert.Single(Experiment.FindSkips(plan, [cache])).Reason);
         await application.ExecuteAsync("cache", "add-replica");
         await application.ExecuteAsync("cache", "add-replica");
         await application.RunAsync("cache-2", "CONFIG", "SET", "min-replicas-max-lag", "7");
-        await Eventually.Is(() => Experiment.FindSkips(plan, [cache], application.Services).Count == 0);
+        await Eventually.Is(() => Experiment.FindSkips(plan, [cache]).Count == 0);
         Assert.DoesNotContain("cache-4", (await application.ExecuteAsync("cache", "show-replication")).Data!.Value);
 
         using var started = await page.PostAsync("/api/experiment", plan);
@@ -37,7 +37,7 @@ public sealed class RemedyTests
         Assert.Equal([null, null, 2], runs.Select(run => run.Settings!.EnforcedMaxLagSeconds));
         Assert.Equal("7", await GetMaxLagAsync("cache-2"));
 
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         var setting = new TemporaryMinReplicas(["cache-1", "cache-2", "cache-3"], controller, application.Notifications);
         await setting.ApplyAsync(application.Deadline);
         await application.ExecuteAsync("cache-2", "pause");

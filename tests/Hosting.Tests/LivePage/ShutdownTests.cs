@@ -32,7 +32,7 @@ public sealed class ShutdownTests
                 {
                     var info = ReplyFields.ParseInfo(await application.RunAsync(node.Name, "INFO", "server"));
                     processes.Add(int.Parse(info["process_id"], CultureInfo.InvariantCulture));
-                    ports.Add($"{topology.Plan!.GetPorts(node.Name).Port}");
+                    ports.Add($"{topology.CreatePlan().GetPorts(node.Name).Port}");
                 }
 
                 using var page = await LivePageClient.CreateAsync(application, name);

@@ -34,11 +34,12 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void Failover_commands_are_not_offered_without_a_replica()
+    public async Task Failover_commands_are_not_offered_without_a_replica()
     {
         var builder = TestApplication.NewBuilder();
         var replicated = builder.AddRedisReplication("replicated").WithRuntime(RedisRuntime.Process).Resource;
         var single = builder.AddRaftNodeServer("single").WithRuntime(RedisRuntime.Process).Resource;
+        await using var application = await builder.PrepareAsync();
         Assert.Contains("fail-over", Commands(replicated));
         Assert.Contains("fail-over-to-this", Commands(replicated.DataNodes[0]));
         Assert.DoesNotContain("fail-over", Commands(single));
@@ -80,22 +81,35 @@ public sealed class ModelTests
     }
 
     [Fact]
-    public void A_raft_group_accepts_both_transfer_leader_and_fail_over()
+    public async Task A_raft_group_accepts_both_transfer_leader_and_fail_over()
     {
-        var group = TestApplication.NewBuilder().AddRedisRaft("cache").Resource;
+        var builder = TestApplication.NewBuilder();
+        var (group, alone) = (builder.AddRedisRaft("cache").Resource, builder.AddRedisRaft("alone", nodes: 1).Resource);
+        await using var application = await builder.PrepareAsync();
         Assert.Equal(
             [
                 "transfer-leader", "fail-over", "add-node", "add-replica", "take-snapshot", "fill", "show-raft", "stop-all", "start-all",
-                "restart-all",
+                "restart-all", "start", "stop", "restart", "remove-replica", "cancel-resize",
             ],
             Commands(group));
         Assert.Equal(
             ["transfer-leader-to-this", "fail-over-to-this", "remove-node", "kill", "pause", "resume", "partition", "heal"],
             Commands(group.DataNodes[0]));
-        Assert.DoesNotContain("transfer-leader", Commands(TestApplication.NewBuilder().AddRedisRaft("alone", nodes: 1).Resource));
+        Assert.DoesNotContain("transfer-leader", Commands(alone));
 
         static IEnumerable<string> Commands(IResource resource) =>
             resource.Annotations.OfType<ResourceCommandAnnotation>().Select(command => command.Name);
+    }
+
+    [Fact]
+    public async Task A_command_of_the_AppHost_replaces_the_built_in_command_with_the_same_name()
+    {
+        var builder = TestApplication.NewBuilder();
+        var topology = builder.AddRedisReplication("cache").WithCommand("fill", "Seed", _ => Task.FromResult(CommandResults.Success()));
+        await using var application = await builder.PrepareAsync();
+
+        var commands = topology.Resource.Annotations.OfType<ResourceCommandAnnotation>();
+        Assert.Equal("Seed", Assert.Single(commands, command => command.Name == "fill").DisplayName);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class PrimaryRelayTests
         var (observation, checks, port) = (Task.FromResult(up), 0, FreePorts.Take(1)[0]);
         var topology = TestApplication.NewBuilder().AddRedisReplication("cache").Resource;
         await using var relay = new PrimaryRelay(
-            new PrimaryLocator(topology, () => down, ObserveAsync, _ => throw new NotSupportedException()), new NoTimers());
+            new PrimaryLocator(topology.CreatePlan(), () => down, ObserveAsync, _ => throw new NotSupportedException()), new NoTimers());
         relay.Start(port, containerAddress: null, timeout.Token);
         await CheckAsync();
         observation = Task.FromResult(down);

@@ -51,7 +51,7 @@ public sealed class RelayRunTests
         var topology = application.Resource<RedisTopologyResource>("cache");
         await using var client = await PlainClient.ConnectAsync(topology);
         var before = await ServerPortAsync(client);
-        var primary = topology.DataNodes.Single(node => $"{topology.Plan!.GetPorts(node.Name).Port}" == before).Name;
+        var primary = topology.DataNodes.Single(node => $"{topology.CreatePlan().GetPorts(node.Name).Port}" == before).Name;
 
         await application.ExecuteAsync(primary, fault);
         await IncrementAsync(client);
@@ -96,7 +96,7 @@ public sealed class RelayRunTests
         await using var application = await StartWithoutPasswordAsync();
 
         // A busy server rejects almost every command. Connect directly, so that the relay hasn't served a client yet.
-        var port = application.Resource<RedisTopologyResource>("cache").Plan!.GetPorts("cache-1").Port;
+        var port = application.Resource<RedisTopologyResource>("cache").CreatePlan().GetPorts("cache-1").Port;
         using var script = await SendAsync(application, "CONFIG SET lua-time-limit 1\r\nEVAL 'while true do end' 0", port);
         await application.WaitForAsync("cache", snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);
         await AssertPassesAtOnceAsync("SCRIPT KILL");
@@ -154,7 +154,7 @@ public sealed class RelayRunTests
     private static async Task<StreamReader> SendAsync(TestApplication application, string request, int? port = null, bool closes = false)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync("localhost", port ?? application.Resource<RedisTopologyResource>("cache").Primary!.Port);
+        await socket.ConnectAsync("localhost", port ?? application.Resource<RedisTopologyResource>("cache").PrimaryReference.Port);
         var stream = new NetworkStream(socket, ownsSocket: true);
         await stream.WriteAsync(Encoding.ASCII.GetBytes($"{request}\r\n"));
         if (closes)

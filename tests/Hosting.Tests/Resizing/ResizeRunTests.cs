@@ -43,7 +43,7 @@ public sealed class ResizeRunTests : IDisposable
     public async Task A_second_master_cannot_be_removed_even_after_it_has_stopped()
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisReplication("cache"));
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         await application.RunAsync("cache-3", "REPLICAOF", "NO", "ONE");
         await controller.PollAsync(application.Deadline);
         await application.ExecuteAsync("cache-3", KnownResourceCommands.StopCommand);
@@ -122,7 +122,7 @@ public sealed class ResizeRunTests : IDisposable
             await AssertRejectedAsync(first, ResizeCommands.AddReplica, node: null, "declared without replicas");
 
             // Each MIGRATE waits for its target, so this latency makes a move take more than ten seconds.
-            var faults = first.Services.GetRequiredKeyedService<TopologyController>("cache").Faults;
+            var faults = first.Services.Running("cache").Controller.Faults;
             foreach (var spare in new[] { "cache-4", "cache-5" })
             {
                 await faults.InjectAsync(new NetworkFault.Latency(spare, TimeSpan.FromMilliseconds(25)), first.Deadline);
@@ -189,7 +189,7 @@ public sealed class ResizeRunTests : IDisposable
     /// <summary>Asserts that the topology has the specified size, and that its masters have all the keys of the fill command.</summary>
     private static async Task AssertSizeAsync(TestApplication application, int masters, int nodes)
     {
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         await application.WaitUntilHealthyAsync("cache");
         var observed = await controller.PollAsync(application.Deadline);
         var counts = await Task.WhenAll(observed.Masters.Select(master => application.RunAsync(controller.GetName(master), "DBSIZE")));

@@ -57,9 +57,10 @@ public sealed class RaftStatusTests
         var leader = new NodeDescription(First, NodeRole.Master, null, [], null) { Raft = Up with { Id = 1, Role = "leader" } };
         var group = new TopologyDescription(
             RedisMode.Raft, TopologyHealth.Healthy, [], [First], [Second], [leader, Node(NodeRole.Replica, Up)]);
-        Assert.Equal("2 of 2 up, leader cache-1, term 3", NodeStatus.GetSummary(Group, group, Names));
+        Assert.Equal("2 of 2 up, leader cache-1, term 3", NodeStatus.GetSummary(Group, group, Names, isRetired: false));
         Assert.Equal(
-            "1 of 1 up, no leader", NodeStatus.GetSummary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names));
+            "1 of 1 up, no leader",
+            NodeStatus.GetSummary(Group, group with { Masters = [], Nodes = [Node(NodeRole.Replica, Up)] }, Names, isRetired: false));
     }
 
     private static NodeDescription Node(NodeRole role, RaftMemberState member) => new(Second, role, First, [], null) { Raft = member };

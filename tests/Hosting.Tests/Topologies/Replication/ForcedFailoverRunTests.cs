@@ -64,7 +64,7 @@ public sealed class ForcedFailoverRunTests
     public async Task Other_topologies_reject_a_failover_while_the_primary_is_partitioned(RedisMode mode)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode).WithFaultInjection());
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
+        var controller = application.Services.Running("cache").Controller;
         var (primary, masters) = (controller.GetName(controller.Description!.Masters[0]), controller.Description.Masters.Count);
         await application.ExecuteAsync(primary, FaultCommands.Partition);
 
@@ -85,8 +85,8 @@ public sealed class ForcedFailoverRunTests
     {
         await using var application = await TestApplication.StartAsync(
             builder => builder.AddRedisReplication("cache", replicas).WithRaftNode(onRaftNode).WithTls(false).WithFaultInjection());
-        var controller = application.Services.GetRequiredKeyedService<TopologyController>("cache");
-        var relay = new RedisEndpoint("127.0.0.1", application.Resource<RedisTopologyResource>("cache").Primary!.Port);
+        var controller = application.Services.Running("cache").Controller;
+        var relay = new RedisEndpoint("127.0.0.1", application.Resource<RedisTopologyResource>("cache").PrimaryReference.Port);
         var options = await controller.GetConnectionOptionsAsync("cache-1", Timeout, application.Deadline);
         await using var client = new NodeConnection(options with { Endpoint = relay, ConnectTo = null });
         await client.WaitUntilConnectedAsync(application.Deadline);

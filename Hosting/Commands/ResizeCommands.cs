@@ -1,10 +1,9 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
-using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Resizing;
+using RedisTopologies.Hosting.Running;
 
-namespace RedisTopologies.Hosting.Resizing;
+namespace RedisTopologies.Hosting.Commands;
 
 /// <summary>Adds the commands that resize a running topology.</summary>
 internal static class ResizeCommands
@@ -16,12 +15,10 @@ internal static class ResizeCommands
     public const string Rebalance = "rebalance";
     public const string Cancel = "cancel-resize";
 
-    /// <summary>Adds the commands. The topology's nodes must have been created.</summary>
-    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder)
+    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
-        var topology = builder.Resource;
-        var (membership, replica) = (topology.Plan!.Membership, topology.RoleNames.Replica);
-        if (topology.Shape.DataNodes == 1)
+        var (membership, replica) = (topology.Plan.Membership, topology.Resource.RoleNames.Replica);
+        if (topology.Plan.Shape.DataNodes == 1)
         {
             return;
         }
@@ -35,7 +32,7 @@ internal static class ResizeCommands
         }
 
         // A Raft group has already added this name as an alias.
-        if (!topology.VotesOnMembership)
+        if (!topology.Resource.VotesOnMembership)
         {
             Add(AddReplica, "Add replica", spares: 1, (rules, _) => rules.AddReplica(), new()
             {
@@ -46,13 +43,14 @@ internal static class ResizeCommands
 
         Add(RemoveReplica, $"Remove {replica}", spares: 0, (rules, node) => rules.RemoveReplica(node), new()
         {
-            Description = $"Removes a node and stops it. If the node is the {topology.RoleNames.Master}, another node takes over first.",
+            Description =
+                $"Removes a node and stops it. If the node is the {topology.Resource.RoleNames.Master}, another node takes over first.",
             IconName = "SubtractCircle",
-            Arguments = [NodeArgument.Create(topology, "Node to remove", $"The last {replica}")],
+            Arguments = [NodeArgument.Create(topology.Plan, "Node to remove", $"The last {replica}")],
         });
-        if (topology.Shape.Masters > 1)
+        if (topology.Plan.Shape.Masters > 1)
         {
-            Add(AddShard, "Add shard", spares: 1 + topology.AsyncReplicasPerMaster, (rules, _) => rules.AddShard(), new()
+            Add(AddShard, "Add shard", spares: 1 + topology.Resource.AsyncReplicasPerMaster, (rules, _) => rules.AddShard(), new()
             {
                 Description = "Starts spare nodes as a new shard, and moves an equal share of the slots to it.",
                 IconName = "AddSquare",
@@ -61,7 +59,7 @@ internal static class ResizeCommands
             {
                 Description = "Moves the slots of a shard to the other shards, and then stops its nodes.",
                 IconName = "SubtractSquare",
-                Arguments = [NodeArgument.Create(topology, "Any node of the shard", "The last shard")],
+                Arguments = [NodeArgument.Create(topology.Plan, "Any node of the shard", "The last shard")],
             });
             Add(Rebalance, "Rebalance", spares: 0, (rules, _) => rules.Rebalance(), new()
             {
@@ -70,7 +68,7 @@ internal static class ResizeCommands
             });
         }
 
-        builder.AddCommand(Cancel, "Cancel resize", context => CancelAsync(context, topology), new CommandOptions
+        builder.AddCommand(Cancel, "Cancel resize", _ => CancelAsync(topology), new CommandOptions
         {
             Description = "Stops the resize. Nodes that were added and slots that were moved stay where they are.",
             IconName = "DismissCircle",
@@ -79,18 +77,17 @@ internal static class ResizeCommands
     }
 
     /// <summary>Enables a command while the topology is serving, isn't being resized, and has enough spare nodes.</summary>
-    public static ResourceCommandState WhenResizable(UpdateCommandStateContext context, RedisTopologyResource topology, int spares) =>
-        topology.Plan!.Membership is { Resize: null } membership && membership.Spares.Count >= spares
+    public static ResourceCommandState WhenResizable(UpdateCommandStateContext context, RunningTopology topology, int spares) =>
+        topology.Plan.Membership is { Resize: null } membership && membership.Spares.Count >= spares
             ? TopologyCommands.WhenServing(context)
             : ResourceCommandState.Disabled;
 
     public static async Task<ExecuteCommandResult> ExecuteAsync(
-        ExecuteCommandContext context, RedisTopologyResource topology, Func<ResizeRules, PendingResize> choose)
+        ExecuteCommandContext context, RunningTopology topology, Func<ResizeRules, PendingResize> choose)
     {
         try
         {
-            return CommandResults.Success(
-                await GetResizer(context, topology).ResizeAsync(choose, context.CancellationToken).ConfigureAwait(false));
+            return CommandResults.Success(await topology.Resizer.ResizeAsync(choose, context.CancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is DistributedApplicationException or RedisException)
         {
@@ -98,17 +95,14 @@ internal static class ResizeCommands
             {
                 Success = false,
                 Canceled = failure.InnerException is OperationCanceledException,
-                Message = context.Services.GetRequiredKeyedService<TopologyController>(topology.Name).ReplaceAddresses(failure.Message),
+                Message = topology.Controller.ReplaceAddresses(failure.Message),
             };
         }
     }
 
-    private static async Task<ExecuteCommandResult> CancelAsync(ExecuteCommandContext context, RedisTopologyResource topology) =>
-        CommandResults.Success(await GetResizer(context, topology).CancelAsync().ConfigureAwait(false)
+    private static async Task<ExecuteCommandResult> CancelAsync(RunningTopology topology) =>
+        CommandResults.Success(await topology.Resizer.CancelAsync().ConfigureAwait(false)
             ? $"The resize of {topology.Name} has stopped"
-                + (topology.Shape.Masters > 1 ? ". To even out the slots, run 'rebalance'" : null)
+                + (topology.Plan.Shape.Masters > 1 ? ". To even out the slots, run 'rebalance'" : null)
             : $"{topology.Name} isn't being resized");
-
-    private static TopologyResizer GetResizer(ExecuteCommandContext context, RedisTopologyResource topology) =>
-        context.Services.GetRequiredKeyedService<TopologyResizer>(topology.Name);
 }

@@ -1,4 +1,4 @@
-namespace RedisTopologies.Hosting.Configuration;
+namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>Represents a value that depends on nodes that haven't been created yet. The value is built when Aspire evaluates it.</summary>
 /// <param name="topology">The topology.</param>
@@ -9,7 +9,7 @@ internal sealed class DeferredValue(RedisTopologyResource topology, ReferenceExp
 {
     public string ValueExpression => expected.ValueExpression;
 
-    public IEnumerable<object> References => topology.Plan is null ? [topology] : [build()];
+    public IEnumerable<object> References => topology.NodesInModel?.Plan is null ? [topology] : [build()];
 
     public ValueTask<string?> GetValueAsync(CancellationToken cancellationToken = default) => GetValueAsync(new(), cancellationToken);
 

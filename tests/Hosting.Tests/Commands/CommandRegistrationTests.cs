@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Commands;
 
 namespace Hosting.Tests.Commands;
 
-public sealed class CommandFailuresTests
+public sealed class CommandRegistrationTests
 {
     [Theory]
     [InlineData("was canceled")]
@@ -36,15 +36,20 @@ public sealed class CommandFailuresTests
     }
 
     [Fact]
-    public void All_commands_of_all_topologies_and_nodes_explain_their_failures()
+    public async Task All_commands_of_all_topologies_and_nodes_explain_their_failures()
     {
+        var builder = TestApplication.NewBuilder();
+        builder.AddRedisReplication("replication").WithFaultInjection();
+        builder.AddRedisSentinel("sentinel").WithRepl();
+        builder.AddRedisCluster("cluster");
+        builder.AddRedisRaft("raft");
+        await using var application = await builder.PrepareAsync();
         var commands =
-            from mode in Enum.GetValues<RedisLib.RedisMode>()
-            let topology = TestTopologies.Add(TestApplication.NewBuilder(), mode).WithRuntime(RedisRuntime.Process).Resource
-            from resource in topology.Nodes.Append<IResource>(topology)
+            from resource in builder.Resources
+            where resource is RedisTopologyResource or IRedisNodeResource
             from command in resource.Annotations.OfType<ResourceCommandAnnotation>()
             select command.ExecuteCommand.Method.DeclaringType!.DeclaringType;
 
-        Assert.Equal(typeof(CommandFailures), Assert.Single(commands.Distinct()));
+        Assert.Equal(typeof(CommandRegistration), Assert.Single(commands.Distinct()));
     }
 }

@@ -4,7 +4,7 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
 
-namespace RedisTopologies.Hosting.Lifecycle;
+namespace RedisTopologies.Hosting.Running;
 
 /// <summary>Provides the health checks of a topology and its nodes.</summary>
 /// <remarks>
@@ -17,20 +17,23 @@ internal static class TopologyHealthChecks
 
     public static string NodeKey(string node) => $"{node}_node";
 
-    public static void AddChecks(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
+    /// <summary>Registers the checks. Aspire reads them when the application starts, and only then is the number of nodes final.</summary>
+    public static void AddChecks(IServiceCollection services, RedisTopologyResource resource)
     {
-        // Only a partition degrades the topology. Under other faults, apps that wait for it must still be able to start.
-        builder.Services.AddHealthChecks().Add(Registration(TopologyKey(topology.Name), topology.Name, controller => WithFaults(
-            CheckTopology(controller.Description, topology.Plan!.Membership.ResizeStatus),
-            controller.Faults.GetFaults(node: null).OfType<NetworkFault.Partition>())));
-
-        // The number of nodes is final only when the application starts.
-        builder.Services.Configure<HealthCheckServiceOptions>(options =>
+        services.AddHealthChecks();
+        services.AddOptions<HealthCheckServiceOptions>().Configure<RunningTopologies>((options, topologies) =>
         {
-            foreach (var node in topology.Nodes.Select(node => node.Name))
+            void Add(string key, Func<RunningTopology, HealthCheckResult> evaluate) => options.Registrations.Add(
+                new(key, new Check(() => evaluate(topologies[resource.Name])), HealthStatus.Unhealthy, tags: null));
+
+            // Only a partition degrades the topology. Under other faults, apps that wait for it must still be able to start.
+            Add(TopologyKey(resource.Name), topology => WithFaults(
+                CheckTopology(topology.Controller.Description, topology.Plan.Membership.ResizeStatus),
+                topology.Controller.Faults.GetFaults(node: null).OfType<NetworkFault.Partition>()));
+            foreach (var node in resource.Nodes.Select(node => node.Name))
             {
-                options.Registrations.Add(Registration(NodeKey(node), topology.Name, controller => WithFaults(
-                    CheckNode(topology, controller.GetNodeDescription(node)), controller.Faults.GetFaults(node))));
+                Add(NodeKey(node), topology => WithFaults(
+                    CheckNode(resource, topology.Controller.GetNodeDescription(node)), topology.Controller.Faults.GetFaults(node)));
             }
         });
     }
@@ -66,14 +69,9 @@ internal static class TopologyHealthChecks
         : result.Status == HealthStatus.Healthy ? HealthCheckResult.Degraded($"Injected fault: {text}.")
         : new(result.Status, $"Injected fault: {text}. {result.Description}");
 
-    private static HealthCheckRegistration Registration(
-        string key, string topology, Func<TopologyController, HealthCheckResult> evaluate) =>
-        new(key, services => new Check(services.GetRequiredKeyedService<TopologyController>(topology), evaluate), HealthStatus.Unhealthy,
-            tags: null);
-
-    private sealed class Check(TopologyController controller, Func<TopologyController, HealthCheckResult> evaluate) : IHealthCheck
+    private sealed class Check(Func<HealthCheckResult> evaluate) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-            Task.FromResult(evaluate(controller));
+            Task.FromResult(evaluate());
     }
 }

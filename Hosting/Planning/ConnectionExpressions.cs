@@ -1,6 +1,8 @@
 using RedisLib;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Encryption;
 
-namespace RedisTopologies.Hosting.Configuration;
+namespace RedisTopologies.Hosting.Planning;
 
 /// <summary>
 /// Builds the connection string and connection properties of a topology as expressions that Aspire resolves for each app's network.
@@ -18,26 +20,39 @@ internal static class ConnectionExpressions
     /// <param name="user">The user to connect as, or null for the default user.</param>
     /// <param name="forHandle">Whether the reference is to the <see cref="RedisResource"/> that represents the topology.</param>
     public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(
-        RedisTopologyResource topology, TopologyUser? user = null, bool forHandle = false) => topology.IsPending
+        RedisTopologyResource topology, TopologyUser? user = null, bool forHandle = false) => IsPending(topology)
         ? BuildProperties(topology, user, forHandle).Select(property => KeyValuePair.Create(property.Key, DeferIfPending(
             topology,
             () => BuildProperties(topology, user, forHandle).FirstOrDefault(one => one.Key == property.Key).Value
                 ?? ReferenceExpression.Empty)))
         : BuildProperties(topology, user, forHandle);
 
+    /// <summary>
+    /// Returns the connection properties for the <see cref="RedisResource"/> that represents a topology. Its host, port and URI never
+    /// refer to a sentinel.
+    /// </summary>
+    public static IEnumerable<KeyValuePair<string, ReferenceExpression>> PropertiesForHandle(RedisTopologyResource topology) =>
+        topology.Publication is { HasOwnServers: false } publication
+            ? publication.Properties
+            : Properties(topology, user: null, forHandle: true);
+
+    /// <summary>Determines whether the topology is in run mode and its nodes haven't been created yet.</summary>
+    private static bool IsPending(RedisTopologyResource topology) => topology.NodesInModel is { Plan: null };
+
     private static ReferenceExpression DeferIfPending(RedisTopologyResource topology, Func<ReferenceExpression> build) =>
-        topology.IsPending ? Expression(new DeferredValue(topology, build(), build)) : build();
+        IsPending(topology) ? Expression(new DeferredValue(topology, build(), build)) : build();
 
     private static ReferenceExpression BuildConnectionString(RedisTopologyResource topology, TopologyUser? user)
     {
         var builder = new ReferenceExpressionBuilder();
-        AppendEndpoints(builder, topology.SeedAddresses(topology.AnnouncedEndpointName));
+        var endpoint = topology.NodesInModel?.Plan?.AnnouncedEndpointName ?? RedisTopologyResource.EndpointName;
+        AppendEndpoints(builder, GetSeeds(topology, endpoint));
         if (topology.ServiceName is { } serviceName)
         {
             builder.AppendLiteral($",serviceName={serviceName}");
         }
 
-        if (topology.ClientTls is { } tls)
+        if (GetTls(topology) is { } tls)
         {
             builder.AppendLiteral($",ssl=true,sslHost={tls.Host}");
         }
@@ -60,11 +75,11 @@ internal static class ConnectionExpressions
         RedisTopologyResource topology, TopologyUser? user, bool forHandle)
     {
         // An app that reads only a host and port can't tell that TLS was enabled automatically, so use the non-TLS ports in that case.
-        var servers = topology.SeedAddresses(RedisTopologyResource.EndpointName);
+        var servers = GetSeeds(topology, RedisTopologyResource.EndpointName);
         var primary = GetPrimaryAddress(topology, servers[0]);
 
         // For backward compatibility, apps that reference AddRedisSentinel get the address of a sentinel in Host, Port and Uri.
-        var useSentinel = topology.Shape.Sentinels > 0 && !forHandle && topology.UpgradedFrom is null;
+        var useSentinel = topology.Shape.Sentinels > 0 && !forHandle && !topology.IsConverted;
         var first = useSentinel ? servers[0] : primary;
         var password = user?.Password ?? topology.PasswordParameter;
         yield return new("Host", Expression(first(EndpointProperty.Host)));
@@ -97,7 +112,7 @@ internal static class ConnectionExpressions
             yield return new("ServiceName", ReferenceExpression.Create($"{serviceName}"));
         }
 
-        if (topology.ClientTls is { } tls)
+        if (GetTls(topology) is { } tls)
         {
             yield return new("TlsAuthority", tls.Authority);
         }
@@ -105,7 +120,33 @@ internal static class ConnectionExpressions
 
     /// <summary>Returns the address of the relay or Service that leads to the primary, or else of the first data node.</summary>
     private static SeedAddress GetPrimaryAddress(RedisTopologyResource topology, SeedAddress firstSeed) =>
-        topology.Publication?.PrimaryAddress ?? (topology.Shape.HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
+        topology.Publication?.PrimaryAddress
+        ?? ((topology.NodesInModel?.Plan?.Shape ?? topology.Shape).HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
+
+    /// <summary>Returns the addresses to include in the connection string, using the specified endpoint of each node.</summary>
+    private static IReadOnlyList<SeedAddress> GetSeeds(RedisTopologyResource topology, string endpoint)
+    {
+        if (topology.Publication is { } publication)
+        {
+            return publication.SeedAddresses;
+        }
+
+        // The nodes may not exist yet. Placeholders with the same names produce the same expression text.
+        var shape = topology.Shape;
+        IResourceWithEndpoints[] members = topology.NodesInModel?.Plan is { } plan
+            ? [.. plan.Members.Select(plan.GetAnnouncedResource)]
+            : [.. shape.NodeNames(topology.Name).Where((_, index) => !shape.IsSpareAt(index)).Select(node => new ContainerResource(node))];
+        var seeds = shape.Sentinels > 0 ? members[^shape.Sentinels..] : topology.Settings.ServicePort is null ? members : members[..1];
+        return [.. seeds.Select(SeedAddress (node) => new EndpointReference(node, endpoint).Property)];
+    }
+
+    private static ClientTls? GetTls(RedisTopologyResource topology) => topology.NodesInModel switch
+    {
+        null => topology.Publication?.Certificates?.Client,
+        { Plan.Tls.Client: { } tls } => new(tls.Host!, ReferenceExpression.Create($"{tls.Authority}")),
+        { Plan: null } when topology.Settings.Tls == true => new(KeyPair.Host, ReferenceExpression.Empty),
+        _ => null,
+    };
 
     private static ReferenceExpression Endpoints(IReadOnlyList<SeedAddress> servers)
     {

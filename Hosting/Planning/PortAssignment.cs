@@ -1,0 +1,90 @@
+using System.Net;
+using RedisLib;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Planning;
+
+/// <summary>Selects the ports that the nodes and the relay of a topology announce.</summary>
+internal static class PortAssignment
+{
+    /// <summary>
+    /// Assigns ports to the nodes, preferring fixed ports, then saved ports, then free ports. A node that has lost required files gets new
+    /// ports.
+    /// </summary>
+    /// <exception cref="DistributedApplicationException">A node has lost required files, but its port is fixed.</exception>
+    public static Dictionary<string, NodePorts> ForNodes(
+        RedisTopologyResource topology,
+        TopologyShape shape,
+        PersistedState? saved,
+        IReadOnlyDictionary<string, string> lost,
+        Dictionary<string, NodePorts> freePorts,
+        TopologyDirectory directory)
+    {
+        var savedPorts = saved?.Ports ?? new Dictionary<string, NodePorts>();
+        FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All));
+        if (topology.Settings.FirstPort is { } first)
+        {
+            return lost.Count == 0
+                ? FixedPorts.Assign(topology, shape, first, savedPorts)
+                : throw new DistributedApplicationException(
+                    $"{string.Join(" and ", lost.Keys)} in the {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
+                    + $"({lost.Values.First()}). Starting it empty on the same fixed port would erase the data on its replicas. "
+                    + "Restore the files, or remove FirstPort so that only this node gets a new port and a replica replaces it. "
+                    + $"If you no longer need the data, delete {directory.Path}.");
+        }
+
+        // Free ports are remembered, so that they don't change when the nodes are recreated.
+        NodePorts TakeFree(string node, int index)
+        {
+            if (!freePorts.TryGetValue(node, out var ports))
+            {
+                ports = shape.TakeFreePortsAt(index);
+                freePorts[node] = ports = index == 0 && topology.Settings.ServicePort is { } wanted && FreePorts.TryTake(wanted)
+                    ? ports with { Port = wanted }
+                    : ports;
+            }
+
+            return ports;
+        }
+
+        return shape.NodeNames(topology.Name).Index().ToDictionary(
+            node => node.Item,
+            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item)) ?? TakeFree(node.Item, node.Index),
+            StringComparer.Ordinal);
+    }
+
+    /// <summary>
+    /// Selects the relay's port. The port from the previous run is reused if it is free, so that persistent apps can keep the same address.
+    /// </summary>
+    public static int ForRelay(PersistedState? saved, Dictionary<string, NodePorts> nodes)
+    {
+        int[] taken = [.. nodes.Values.SelectMany(node => node.All)];
+        FreePorts.Reserve(taken);
+        var port = saved?.RelayPort is > 0 and <= IPEndPoint.MaxPort and var previous && !taken.Contains(previous)
+            && FreePorts.IsFree(previous)
+            ? previous
+            : FreePorts.Take(1)[0];
+        FreePorts.Reserve([port]);
+        return port;
+    }
+
+    /// <summary>
+    /// Assigns a TLS port to each node, reusing the saved port or selecting a free one. Consecutive ports aren't used because the ports
+    /// after a fixed range may belong to another topology.
+    /// </summary>
+    public static Dictionary<string, NodePorts> WithTlsPorts(Dictionary<string, NodePorts> ports, PersistedState? saved)
+    {
+        FreePorts.Reserve(ports.Values.SelectMany(node => node.All));
+        return ports.ToDictionary(
+            node => node.Key,
+            node => node.Value with
+            {
+                TlsPort = saved?.Ports.GetValueOrDefault(node.Key) is { TlsPort: { } port } savedPorts && savedPorts.Port == node.Value.Port
+                    ? port
+                    : FreePorts.Take(1)[0],
+            },
+            StringComparer.Ordinal);
+    }
+}

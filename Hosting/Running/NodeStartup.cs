@@ -1,0 +1,56 @@
+using Aspire.Hosting.Eventing;
+using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Files;
+
+namespace RedisTopologies.Hosting.Running;
+
+/// <summary>Makes the orchestrator ask the topology's controller for permission and a configuration each time a node starts.</summary>
+internal static class NodeStartup
+{
+    /// <summary>
+    /// The environment variable that holds a hash of a persistent node's configuration. Aspire restarts the node when the value changes.
+    /// </summary>
+    private const string FingerprintVariable = "REDIS_TOPOLOGIES_CONFIGURATION";
+
+    public static void Connect(IDistributedApplicationEventing eventing, RunningTopology topology)
+    {
+        var (plan, controller) = (topology.Plan, topology.Controller);
+        foreach (var node in plan.Nodes)
+        {
+            eventing.Subscribe<BeforeResourceStartedEvent>(node, async (_, cancellationToken) =>
+            {
+                await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);
+                if (node is RedisNodeProcessResource)
+                {
+                    await controller.PrepareProcessAsync(node, cancellationToken).ConfigureAwait(false);
+                }
+            });
+
+            // Insert the annotations first, so that the AppHost's own files and variables take precedence.
+            if (node is RedisNodeContainerResource)
+            {
+                node.Annotations.Insert(0, ConfigurationFiles(node, topology));
+            }
+
+            if (plan.IsPersistent)
+            {
+                node.Annotations.Insert(0, new EnvironmentCallbackAnnotation(async context =>
+                    context.EnvironmentVariables[FingerprintVariable] =
+                        await controller.FingerprintAsync(node, context.CancellationToken).ConfigureAwait(false)));
+            }
+        }
+    }
+
+    private static ContainerFileSystemCallbackAnnotation ConfigurationFiles(IRedisNodeResource node, RunningTopology topology) => new()
+    {
+        DestinationPath = NodeConfiguration.ContainerConfigurationDirectory,
+        DefaultOwner = topology.Resource.Settings.ContainerUser,
+        DefaultGroup = topology.Resource.Settings.ContainerUser,
+        Callback = async (_, cancellationToken) =>
+        {
+            var text = await topology.Controller.PrepareContainerAsync(node, cancellationToken).ConfigureAwait(false);
+            return topology.Plan.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
+                .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
+        },
+    };
+}
