@@ -12,8 +12,6 @@ namespace RedisTopologies.Hosting.Model;
 /// <remarks>
 /// This normally happens once, in <see cref="Complete"/>. An AppHost that reads <see cref="RedisTopologyResource.Nodes"/> gets them
 /// earlier, and a later change of settings then discards them.
-/// Nodes are linked to their topology by a parent relationship instead of <see cref="IResourceWithParent"/>. With that interface, a node
-/// would inherit the topology's health checks, which depend on the nodes, and neither would ever start.
 /// </remarks>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
 {
@@ -181,6 +179,8 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     {
         // The orchestrator binds a container's ports on the host, so they can't be the ports of the fault relay.
         var ports = plan.Decision.IsContainer ? plan.GetDirectPorts(node.Resource.Name) : plan.GetPorts(node.Resource.Name);
+
+        // With IResourceWithParent, a node would inherit the topology's health checks, which depend on the nodes, and neither would start.
         node.WithParentRelationship(topology)
             .WithIconName(node.Resource.IsSentinel ? "Eye" : "Database")
             .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name));

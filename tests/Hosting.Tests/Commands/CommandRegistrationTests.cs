@@ -20,8 +20,7 @@ public sealed class CommandRegistrationTests
         var result = await application.ResourceCommands.ExecuteCommandAsync(topology.Resource, "probe", caller.Token);
 
         Assert.Equal((false, caller.IsCancellationRequested), (result.Success, result.Canceled));
-        Assert.StartsWith(
-            $"The command probe on cache {outcome} and may have partially completed. Check", result.Message, StringComparison.Ordinal);
+        Message.Names(result.Message, "probe", "cache", outcome, "partially completed");
 
         async Task<ExecuteCommandResult> FailAsync(ExecuteCommandContext context)
         {

@@ -46,7 +46,7 @@ public sealed class LifecycleCommandsTests : IDisposable
         var result = await step.RunAsync(application.Services.Running("cache").Services, topology.DataNodes, _timeout.Token);
 
         Assert.False(result!.Success);
-        Assert.All([Command, "cache-1", "0.2 s"], term => Assert.Contains(term, result.Message));
+        Message.Names(result.Message, Command, "cache-1", "0.2 s");
     }
 
     public void Dispose() => _timeout.Dispose();

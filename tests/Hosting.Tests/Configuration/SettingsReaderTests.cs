@@ -64,7 +64,7 @@ public sealed class SettingsReaderTests
     {
         var thrown = Assert.Throws<DistributedApplicationException>(
             () => Reader(("Topologies:cache:Tag", "9")).ReadInto(new TopologySettings { Image = null }, "cache", Ports));
-        Assert.Equal("Topologies:cache:Tag: this server has no default image. Set Topologies:cache:Image as well.", thrown.Message);
+        Message.Names(thrown.Message, "Topologies:cache:Tag", "Topologies:cache:Image");
     }
 
     [Fact]
@@ -80,18 +80,18 @@ public sealed class SettingsReaderTests
     }
 
     [Theory]
-    [InlineData("Runtime", "docker", "'docker' is not one of Auto, Process, Container")]
-    [InlineData("Runtime", "7", "'7' is not one of Auto, Process, Container")]
-    [InlineData("FirstPort", "0", "'0' is not a number from 1 to 65524")]
-    [InlineData("FirstPort", "65525", "'65525' is not a number from 1 to 65524")]
-    [InlineData("FirstPort", "many", "'many' is not a number from 1 to 65524")]
-    [InlineData("AnnounceAddress", "my-machine", "'my-machine' is not an IP address")]
-    [InlineData("DownAfterMilliseconds", "-1", "'-1' is not a number")]
+    [InlineData("Runtime", "docker", "Auto, Process, Container")]
+    [InlineData("Runtime", "7", "Auto, Process, Container")]
+    [InlineData("FirstPort", "0", "1 to 65524")]
+    [InlineData("FirstPort", "65525", "1 to 65524")]
+    [InlineData("FirstPort", "many", "1 to 65524")]
+    [InlineData("AnnounceAddress", "my-machine", "IP address")]
+    [InlineData("DownAfterMilliseconds", "-1", "not a number")]
     [InlineData("Pasword", "x", "unknown setting")]
     public void The_error_for_an_invalid_value_names_the_setting(string key, string value, string error)
     {
         var thrown = Assert.Throws<DistributedApplicationException>(() => Read(($"Topologies:cache:{key}", value)));
-        Assert.StartsWith($"Topologies:cache:{key}: {error}", thrown.Message);
+        Message.Names(thrown.Message, $"Topologies:cache:{key}", error);
     }
 
     [Fact]

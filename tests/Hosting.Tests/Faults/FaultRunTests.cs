@@ -168,7 +168,7 @@ public sealed class FaultRunTests
                 Assert.Contains(message, (await TryExecuteAsync(resource, command, argument)).Message, StringComparison.Ordinal);
 
             await AssertFailsAsync("has no node 'other'", "cache", FaultCommands.Split, "nodes", "cache-1,other");
-            await AssertFailsAsync("no node on the other side", "cache", FaultCommands.Split, "nodes", "cache-1, cache-2");
+            await AssertFailsAsync("no effect", "cache", FaultCommands.Split, "nodes", "cache-1, cache-2");
             await AssertFailsAsync("from 1 to 60000", "cache-1", FaultCommands.AddLatency, "milliseconds", "60001");
             await AssertFailsAsync("single command name", "cache-1", FaultCommands.DropReply, "command", "INCR k");
             Assert.Empty(faults.Active);

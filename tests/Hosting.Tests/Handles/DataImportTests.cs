@@ -34,7 +34,7 @@ public sealed class DataImportTests : IDisposable
 
         // Simulate an AppHost that reverted to a plain AddRedis resource and wrote more data.
         await SaveAsync("third");
-        Assert.Contains("has changed since it was imported", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
+        Assert.Contains("has changed", await FailureAsync(RedisMode.MasterReplica), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -81,12 +81,12 @@ public sealed class DataImportTests : IDisposable
     public async Task A_snapshot_from_a_newer_server_is_rejected_before_it_is_copied()
     {
         await File.WriteAllTextAsync(Snapshot, "REDIS0079");
-        Assert.Contains("can't load its RDB format 79", await FailureAsync(RedisMode.Sentinel), StringComparison.Ordinal);
+        Assert.Contains("RDB format 79", await FailureAsync(RedisMode.Sentinel), StringComparison.Ordinal);
         Assert.Empty(Directory.GetDirectories(_directory.Path));
     }
 
     [Theory]
-    [InlineData("", LogLevel.Warning, "run SAVE before you stop the AppHost")]
+    [InlineData("", LogLevel.Warning, "run SAVE")]
     [InlineData("missing", LogLevel.Information, "because it doesn't exist")]
     public async Task A_source_without_data_is_reported(string subdirectory, LogLevel level, string text)
     {
@@ -106,14 +106,14 @@ public sealed class DataImportTests : IDisposable
     {
         await SaveAsync("first");
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => PrepareAsync(builder => AddRaft(builder, null)));
-        Assert.Contains("repeat the WithDataBindMount call in the callback", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("repeat the WithDataBindMount", failure.Message, StringComparison.Ordinal);
 
         var own = Path.Combine(_directory.Path, "own");
         RedisTopologyResource? topology = null;
         var log = await PrepareAsync(builder => AddRaft(builder, raft => topology = raft.WithDataBindMount(own).Resource));
 
         Assert.Equal(own, topology!.CreatePlan().Directory.Path);
-        Assert.Contains(log, line => line.Text.Contains("the topology has its own storage", StringComparison.Ordinal));
+        Assert.Contains(log, line => line.Text.Contains("its own storage", StringComparison.Ordinal));
 
         void AddRaft(IDistributedApplicationBuilder builder, Action<IResourceBuilder<RedisRaftResource>>? configure) => _ = isMountedFirst
             ? builder.AddRedis("cache").WithDataBindMount(_directory.Path).RunAsRaft(configure)

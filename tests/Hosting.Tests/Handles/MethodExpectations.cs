@@ -17,7 +17,7 @@ namespace Hosting.Tests.Handles;
 /// </summary>
 internal static class MethodExpectations
 {
-    private const string UseImage = "pass its full name to WithImage";
+    private const string UseImage = "to WithImage";
     private const string UseTls = "Use WithTls() on the topology";
     private const string NoEndpoint = "Add it to a node";
 

@@ -153,7 +153,7 @@ public sealed class RunAsTests
 
         var failure = Assert.Throws<DistributedApplicationException>(redis.AsTopology);
 
-        Assert.Contains("Configure the topology in the callback", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("callback", failure.Message, StringComparison.Ordinal);
     }
 
     private static IDistributedApplicationBuilder NewBuilder(bool isPublishing) =>

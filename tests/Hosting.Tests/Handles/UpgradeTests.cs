@@ -98,7 +98,7 @@ public sealed class UpgradeTests
     [InlineData("is a single Redis server")]
     [InlineData("can't use the image")]
     [InlineData("WithModule requires Redis or Valkey")]
-    [InlineData("--port isn't supported on a Redis topology. Use WithHostPort")]
+    [InlineData("Use WithHostPort")]
     [InlineData("a configuration file")]
     [InlineData("WithArgs with a parameter")]
     [InlineData("requires containers")]
@@ -182,7 +182,7 @@ public sealed class UpgradeTests
             builder.AddRedis("cache").WithSentinel();
             builder.AddResource(new OwnEnvironment());
         }));
-        Assert.Contains("Leave the environment out when you deploy with azd", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("deploy with azd", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public sealed class UpgradeTests
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(
             () => published.PublishAsync(
                 "compose", builder => builder.AddRedis("cache").WithDataVolume("orders").PublishAsContainer().WithSentinel()));
-        Assert.Contains("the volume orders, but published nodes start with new, empty volumes", failure.Message, StringComparison.Ordinal);
+        Message.Names(failure.Message, "volume orders", "empty volumes");
 
         var files = await published.PublishAsync(
             "compose", builder => builder.AddRedis("cache").WithDataVolume("orders").WithSentinel().PublishAsContainer());

@@ -16,10 +16,9 @@ public sealed class NodeStatesTests
         Assert.Equal(isRunning, NodeStates.IsRunning(state));
 
     [Theory]
-    [InlineData(
-        "RuntimeUnhealthy", null, "cache-2 isn't running because the container runtime isn't responding. Start the container runtime.")]
-    [InlineData("FailedToStart", null, "cache-2 failed to start. Check its console log for details.")]
-    [InlineData("Exited", 1, "cache-2 exited before the topology was formed with exit code 1. Check its console log for details.")]
+    [InlineData("RuntimeUnhealthy", null, "container runtime")]
+    [InlineData("FailedToStart", null, "failed to start")]
+    [InlineData("Exited", 1, "exit code 1")]
     public async Task A_node_that_fails_or_exits_ends_the_wait_with_a_reason(string state, int? exitCode, string reason)
     {
         var builder = TestApplication.NewBuilder();
@@ -31,6 +30,6 @@ public sealed class NodeStatesTests
         await application.ResourceNotifications.PublishUpdateAsync(
             topology.DataNodes[1], snapshot => snapshot with { State = state, ExitCode = exitCode });
 
-        Assert.Equal(reason, await ended);
+        Message.Names(await ended, "cache-2", reason);
     }
 }

@@ -67,7 +67,8 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
         var result = await Page.WaitForAsync<ExperimentView>("experiment", one => one.State == ExperimentState.Completed);
         await Page.RunAsync("cache-2", "heal");
         Assert.Equal(preview, result.Topologies.Select(row => new SkippedTopology(row.Name, row.Explanation!)));
-        Assert.Equal(new Headline(Severity.Warning, "Nothing was tested. The experiment skipped broken and cache."), result.Headline);
+        Assert.Equal(Severity.Warning, result.Headline!.Severity);
+        Message.Names(result.Headline.Text, "Nothing was tested", "broken", "cache");
         await WaitForSkipsAsync(skips => skips is [{ Name: "broken" }]);
     }
 

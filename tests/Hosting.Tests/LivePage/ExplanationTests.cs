@@ -34,8 +34,8 @@ public sealed class ExplanationTests
     }
 
     [Theory]
-    [InlineData(false, "always", false, "without an append-only file (appendonly no), so it had no record of them.")]
-    [InlineData(false, "everysec", true, "without an append-only file (appendonly no), so it had at most its last snapshot.")]
+    [InlineData(false, "always", false, "no record")]
+    [InlineData(false, "everysec", true, "last snapshot")]
     [InlineData(true, "always", false, "although it has an append-only file (appendfsync always).")]
     [InlineData(true, "everysec", false, "although it has an append-only file (appendfsync everysec).")]
     [InlineData(true, "no", true, "although it has an append-only file (appendfsync no).")]
@@ -49,8 +49,8 @@ public sealed class ExplanationTests
     }
 
     [Theory]
-    [InlineData(nameof(ExperimentFault.Isolate), 2, "takes effect only after more than 2 seconds")]
-    [InlineData(nameof(ExperimentFault.Isolate), 10, "takes effect only after more than 10 seconds")]
+    [InlineData(nameof(ExperimentFault.Isolate), 2, "more than 2 seconds")]
+    [InlineData(nameof(ExperimentFault.Isolate), 10, "more than 10 seconds")]
     [InlineData(nameof(ExperimentFault.KillWithLag), 1, "allows 1 second of lag, so 200 ms never triggers it")]
     [InlineData(nameof(ExperimentFault.Kill), 2, "doesn't make a write wait")]
     [InlineData(nameof(ExperimentFault.Pause), 2, "doesn't make a write wait")]

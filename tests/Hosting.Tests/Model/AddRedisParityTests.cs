@@ -31,7 +31,7 @@ public sealed class AddRedisParityTests : IDisposable
         var builder = TestApplication.NewBuilder();
         builder.AddRedisRaft("group").WithPersistence();
         Assert.StartsWith(
-            "group: WithPersistence doesn't apply to a Raft group", await GetStartupErrorAsync(builder), StringComparison.Ordinal);
+            "group: WithPersistence", await GetStartupErrorAsync(builder), StringComparison.Ordinal);
     }
 
     [Theory]

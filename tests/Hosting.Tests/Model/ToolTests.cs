@@ -14,6 +14,7 @@ public sealed class ToolTests
             .WithRedisInsight(tool => tool.WithHostPort(7600));
         builder.AddRedisServer("queue").WithRuntime(RedisRuntime.Container).WithHostPort(7700).WithPassword(null).WithRedisInsight();
         var tool = builder.Resources.OfType<RedisTopologyToolResource>().Single();
+        await using var application = await builder.PrepareAsync();
         Assert.Equal(7600, tool.Annotations.OfType<EndpointAnnotation>().Single().Port);
         Assert.Equal(
             new Dictionary<string, string>
@@ -38,7 +39,9 @@ public sealed class ToolTests
     {
         var builder = TestApplication.NewBuilder();
         builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Container).WithRedisCommander();
-        var variables = await VariablesAsync(builder.Resources.OfType<RedisTopologyToolResource>().Single(), builder.ExecutionContext);
+        var tool = builder.Resources.OfType<RedisTopologyToolResource>().Single();
+        await using var application = await builder.PrepareAsync();
+        var variables = await VariablesAsync(tool, builder.ExecutionContext);
         Assert.Equal(
             "cache-1:{cache-1.bindings.tcp.host}:{cache-1.bindings.tcp.port}:0:{cache-password.value},"
             + "cache-2:{cache-2.bindings.tcp.host}:{cache-2.bindings.tcp.port}:0:{cache-password.value}",

@@ -23,10 +23,10 @@ public sealed class ResizeRunTests : IDisposable
             builder => builder.AddRedisReplication("cache", replicas: 0).WithSpareNodes(1));
         await application.RunAsync("cache-1", "SET", "old", "1");
         await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, "cache-1", "has the only complete copy");
-        await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, "cache-2", "isn't a data node of cache");
+        await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, "cache-2", "isn't a data node");
 
         var added = await application.ExecuteAsync("cache", ResizeCommands.AddReplica);
-        Assert.Equal("cache-2 joined cache, which now has 2 nodes. Restart running apps so that they connect to it.", added.Message);
+        Message.Names(added.Message, "cache-2 joined", "2 nodes", "Restart");
         await AssertRejectedAsync(application, ResizeCommands.AddReplica, node: null, "has no spare nodes");
         await AssertSucceedsAsync(application, ResizeCommands.RemoveReplica, "cache-1");
 

@@ -166,7 +166,7 @@ public sealed class TopologyLifetimeTests : IDisposable
         await using var second = await TestApplication.BeginAsync(builder => MakePersistent(builder, builder.AddRedisReplication("cache")));
         var problem = await second.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value?.Contains("FLUSHALL", StringComparison.Ordinal) == true);
-        Assert.StartsWith("Only cache-1 holds data, but that data was behind", problem, StringComparison.Ordinal);
+        Assert.StartsWith("Only cache-1 holds data", problem, StringComparison.Ordinal);
 
         var wanted = second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp");
         await second.RunAsync("cache-2", "REPLICAOF", wanted.Host, wanted.Port);

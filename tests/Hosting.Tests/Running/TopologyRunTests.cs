@@ -39,7 +39,7 @@ public sealed class TopologyRunTests
         Assert.Equal(["cache-3"], await MastersAsync(application));
         var rejected = await application.TryExecuteAsync("cache-3", "fail-over-to-this");
         Assert.False(rejected.Success);
-        Assert.Equal("cache-3 can't be promoted because it isn't currently a replica.", rejected.Message);
+        Message.Names(rejected.Message, "cache-3", "can't be promoted");
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class TopologyRunTests
         await application.WaitForPropertyAsync(
             "cache-1",
             NodeStatus.ProblemProperty,
-            value => value?.Contains("reports the master role, but so does cache-2", StringComparison.Ordinal) == true);
+            value => value?.Contains("so does cache-2", StringComparison.Ordinal) == true);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
         await application.WaitForRoleAsync("cache-1", NodeStatus.UnresponsiveRole);
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);

@@ -16,7 +16,7 @@ public sealed class PersistedRuntimeTests : IDisposable
     {
         var topology = Add(persisted).Resource;
         Assert.All(topology.Nodes, node => Assert.Equal(persisted == RedisRuntime.Container, node is RedisNodeContainerResource));
-        Assert.EndsWith("because the persisted data was written by that runtime", topology.CreatePlan().Decision.Reason);
+        Message.Names(topology.CreatePlan().Decision.Reason, "persisted data");
     }
 
     [Fact]

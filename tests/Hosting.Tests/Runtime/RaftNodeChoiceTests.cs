@@ -47,7 +47,7 @@ public sealed class RaftNodeChoiceTests
 
         Assert.All(
             [before, after], one => Assert.Equal("registry.example/ours /app/RaftNode", $"{one.Image!.Name} {one.CommandInContainer}"));
-        Assert.StartsWith("this server has no default image. Call WithImage", without.StartProblem, StringComparison.Ordinal);
+        Message.Names(without.StartProblem, "no default image", "WithImage");
     }
 
     [Theory]

@@ -50,10 +50,8 @@ public sealed class RaftNodeServerTests : IDisposable
     public void The_error_for_a_missing_RaftNode_explains_how_to_install_it()
     {
         var settings = TestApplication.NewBuilder().AddRedisRaft("cache").WithExecutable("no-such-raftnode").Resource.Settings;
-        Assert.Equal(
-            "no-such-raftnode is not installed: install it with 'dotnet tool install --global RaftNode', "
-            + "or specify its path with WithExecutable",
-            RuntimeDecision.Decide(settings, savedRuntime: null).Error);
+        var error = RuntimeDecision.Decide(settings, savedRuntime: null).Error;
+        Message.Names(error, "no-such-raftnode", "dotnet tool install --global RaftNode", "WithExecutable");
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

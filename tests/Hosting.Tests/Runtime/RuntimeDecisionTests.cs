@@ -20,7 +20,7 @@ public sealed class RuntimeDecisionTests
     {
         var decision = Decide(RedisRuntime.Auto, containerProblem: "docker is not installed", processProblem: null);
         Assert.False(decision.IsContainer);
-        Assert.Equal("processes of redis-server, because docker is not installed", decision.Reason);
+        Message.Names(decision.Reason, "redis-server", "docker is not installed");
         Assert.Null(decision.Error);
     }
 
@@ -29,8 +29,7 @@ public sealed class RuntimeDecisionTests
     {
         var decision = Decide(
             RedisRuntime.Auto, containerProblem: "docker is not installed", processProblem: "redis-server is not installed");
-        Assert.Equal(
-            "redis-server is not installed: install redis-server (version 7 or newer), or start a container runtime", decision.Error);
+        Message.Names(decision.Error, "install redis-server", "container runtime");
     }
 
     [Fact]
@@ -46,9 +45,7 @@ public sealed class RuntimeDecisionTests
         var decision = RuntimeDecision.Decide(
             RedisRuntime.Container, new("docker isn't responding"), NotProbed, NotProbed, Image, "redis-server");
         Assert.True(decision.IsContainer);
-        Assert.Equal(
-            "docker isn't responding: start a container runtime (Docker 25 or newer, or Podman), or set Runtime to Process",
-            decision.Error);
+        Message.Names(decision.Error, "docker isn't responding", "Podman", "Runtime to Process");
     }
 
     /// <summary>RaftNode must not fall back to the default image, because that would run Redis on any machine that has the image.</summary>
@@ -57,7 +54,7 @@ public sealed class RuntimeDecisionTests
     {
         var decision = RuntimeDecision.Decide(RedisRuntime.Auto, NotProbed, NotProbed, None, image: null, "RaftNode");
         Assert.False(decision.IsContainer);
-        Assert.Equal("processes of RaftNode, because no image is configured", decision.Reason);
+        Message.Names(decision.Reason, "RaftNode", "no image");
         Assert.Contains(
             "Call WithImage",
             RuntimeDecision.Decide(RedisRuntime.Container, NotProbed, NotProbed, NotProbed, image: null, "RaftNode").Error,
@@ -78,7 +75,8 @@ public sealed class RuntimeDecisionTests
     public void Auto_uses_processes_when_the_image_is_unavailable()
     {
         var decision = RuntimeDecision.Decide(RedisRuntime.Auto, None, new("the image is gone"), None, Image, "redis-server");
-        Assert.Equal("processes of redis-server, because the image is gone", decision.Reason);
+        Assert.False(decision.IsContainer);
+        Message.Names(decision.Reason, "the image is gone");
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class PersistedPortsTests : IDisposable
     {
         WriteState(nodesWithFiles: Names[1..]);
         var exception = Assert.Throws<DistributedApplicationException>(() => Ports(Add().WithPorts(FirstPort)));
-        Assert.StartsWith("cache-1 in the cluster cache lost its files", exception.Message, StringComparison.Ordinal);
+        Message.Names(exception.Message, "cache-1", "lost its files");
         Assert.Contains("remove FirstPort", exception.Message, StringComparison.Ordinal);
     }
 

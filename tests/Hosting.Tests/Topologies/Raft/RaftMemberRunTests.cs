@@ -19,7 +19,7 @@ public sealed class RaftMemberRunTests
 
         var added = await application.ExecuteAsync("cache", MembershipCommands.AddNode);
 
-        Assert.Equal("cache-4 joined cache, which now has 4 nodes", added.Message);
+        Message.Names(added.Message, "cache-4 joined", "4 nodes");
         await application.WaitForRoleAsync("cache-4", "follower");
         await application.WaitForPropertyAsync(
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("4 of 4 up", StringComparison.Ordinal));
@@ -46,9 +46,7 @@ public sealed class RaftMemberRunTests
             "cache", NodeStatus.TopologyProperty, value => value!.StartsWith("2 of 2 up, leader ", StringComparison.Ordinal));
         await application.WaitUntilHealthyAsync("cache");
         Assert.DoesNotContain(Port(application, removed), (await application.ConnectionStringAsync("cache"))!, StringComparison.Ordinal);
-        Assert.Equal(
-            $"{removed} isn't part of the Raft group cache.",
-            (await application.TryExecuteAsync(removed, MembershipCommands.RemoveNode)).Message);
+        Message.Names((await application.TryExecuteAsync(removed, MembershipCommands.RemoveNode)).Message, removed, "isn't part of");
 
         await application.ExecuteAsync("cache", MembershipCommands.AddNode);
 

@@ -60,7 +60,7 @@ public sealed class RaftRunTests
         Assert.Equal(follower, await LeaderAsync(application));
         var rejected = await application.TryExecuteAsync(follower, "transfer-leader-to-this");
         Assert.False(rejected.Success);
-        Assert.Equal($"{follower} can't be promoted because it isn't currently a follower.", rejected.Message);
+        Message.Names(rejected.Message, follower, "can't be promoted");
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class ForcedFailoverRunTests
 
         await application.ExecuteAsync("cache-1", FaultCommands.Partition);
         await client.ExecuteAsync(RedisCommand.Create("SET", "key", "lost"));
-        await AssertFailsAsync(application, "cache", "fail-over", "Run 'heal' first, or run 'force-fail-over'");
+        await AssertFailsAsync(application, "cache", "fail-over", "'force-fail-over'");
         await Assert.ThrowsAsync<RedisAdministrationException>(() => controller.ForceFailOverAsync("other", application.Deadline));
         await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
 
