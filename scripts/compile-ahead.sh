@@ -5,8 +5,8 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-cache=tests/TestServers/obj/ahead
-compiler=$(dotnet msbuild tests/TestServers -getProperty:AheadCompiler)
+cache=tests/support/TestServers/obj/ahead
+compiler=$(dotnet msbuild tests/support/TestServers -getProperty:AheadCompiler)
 references=()
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | sed -n "s|^$framework \(10\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)/*.dll")

@@ -15,7 +15,7 @@ internal static class ContainerEngine
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The name and tag of the Redis image. The stand-in laptop in tests/desktop sets the variable.</summary>
+    /// <summary>The name and tag of the Redis image. The stand-in laptop in tests/suites/desktop sets the variable.</summary>
     private static readonly string[] RedisImage =
         (Environment.GetEnvironmentVariable("TEST_REDIS_IMAGE") ?? "redis-topologies-test:7.0").Split(':');
 
@@ -56,7 +56,7 @@ internal static class ContainerEngine
 
     private static string? GetSkipReason(ContainerImage image, string script) => Machine.ContainerRuntime.Error
         ?? (Machine.GetImageError(Machine.ContainerRuntime, image) is { } missing
-            ? $"{missing}. Run tests/containers/{script} to build it."
+            ? $"{missing}. Run tests/suites/containers/{script} to build it."
             : null);
 }
 

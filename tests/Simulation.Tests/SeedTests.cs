@@ -37,7 +37,8 @@ public sealed class SeedTests
         var runs = new SeedRunner(firstSeed, SeedsPerTest);
         runs.Run((_, _) => { }, maxFailures: 1);
         Assert.Empty(runs.Failed.Select(failure =>
-            $"seed {failure.Key}: {failure.Value}\ndotnet run -c Release --project tests/Simulation -- --seed {failure.Key} --trace"));
+            $"seed {failure.Key}: {failure.Value}\n"
+                + $"dotnet run -c Release --project tests/support/Simulation -- --seed {failure.Key} --trace"));
     }
 
     private static string GetTrace(int seed)

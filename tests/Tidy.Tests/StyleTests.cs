@@ -55,7 +55,7 @@ public sealed partial class StyleTests
         // A project with special package dependencies can be left out of the solution if the test script runs a check script for it.
         Assert.All(projects, project => Assert.True(
             solution.Contains(project, StringComparison.Ordinal)
-                || command.Contains($"tests/{project.Split('/')[1]}/check-{project.Split('/')[1]}.sh", StringComparison.Ordinal), project));
+                || command.Contains($"tests/suites/{project.Split('/')[2]}/", StringComparison.Ordinal), project));
     }
 
     [GeneratedRegex(

@@ -4,7 +4,7 @@ using TestServers;
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// Runs the planner of published clusters against a model that applies each step. <c>tests/deployment/resize.sh</c> uses real servers.
+/// Runs the planner of published clusters against a model that applies each step. The deployment suite uses real servers.
 /// </summary>
 public sealed class ClusterPlanScriptTests
 {

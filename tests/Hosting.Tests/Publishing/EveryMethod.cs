@@ -9,7 +9,7 @@ namespace Hosting.Tests.Publishing;
 /// <summary>
 /// Defines an application that exercises the topology settings and Aspire's methods for projects, containers, parameters and endpoints.
 /// </summary>
-/// <remarks><c>tests/containers/check-programs.sh</c> runs the recorded Docker Compose output of this application.</remarks>
+/// <remarks><c>tests/suites/containers/check-programs.sh</c> runs the recorded Docker Compose output of this application.</remarks>
 internal static class EveryMethod
 {
     private const string Project = "../../ApiService/ApiService.csproj";

@@ -1,6 +1,6 @@
 namespace Hosting.Tests.Publishing.Deployment;
 
-/// <summary>Tests deployment to a simulated Docker Compose. <c>tests/containers/check-deploy.sh</c> tests against the real tool.</summary>
+/// <summary>Tests deployment to a simulated Docker Compose. The containers suite tests against the real tool.</summary>
 public sealed class ComposeDeploymentTests : DeploymentTest
 {
     [Fact]

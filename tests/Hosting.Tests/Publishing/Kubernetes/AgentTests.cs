@@ -3,7 +3,7 @@ using k8s.Models;
 
 namespace Hosting.Tests.Publishing.Kubernetes;
 
-/// <summary>Tests the manifests that resizing and the primary Service need. <c>tests/kubernetes</c> runs them.</summary>
+/// <summary>Tests the manifests that resizing and the primary Service need. <c>tests/suites/kubernetes</c> runs them.</summary>
 public sealed class AgentTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using k8s.Models;
 
 namespace Hosting.Tests.Publishing.Kubernetes;
 
-/// <summary>Tests how the backup of a Raft group is published. The restore script is tested in <c>tests/kubernetes</c>.</summary>
+/// <summary>Tests how the backup of a Raft group is published. The restore script is tested in <c>tests/suites/kubernetes</c>.</summary>
 public sealed class BackupPublishingTests
 {
     [Fact]

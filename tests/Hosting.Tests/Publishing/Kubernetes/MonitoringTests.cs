@@ -4,7 +4,7 @@ using YamlDotNet.Serialization;
 
 namespace Hosting.Tests.Publishing.Kubernetes;
 
-/// <summary>Tests how monitoring is published. The alerts and dashboard queries are tested in <c>tests/kubernetes</c>.</summary>
+/// <summary>Tests how monitoring is published. The alerts and dashboard queries are tested in <c>tests/suites/kubernetes</c>.</summary>
 public sealed class MonitoringTests
 {
     private const string Endpoint = "http://collector.observability:4317";

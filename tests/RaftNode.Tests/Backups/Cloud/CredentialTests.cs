@@ -3,7 +3,7 @@ using TestServers;
 namespace RaftNode.Tests.Backups.Cloud;
 
 /// <summary>
-/// Tests credentials from the cloud SDKs' default credential chains. tests/backup/check-stores.sh also runs these tests against the trimmed
+/// Tests credentials from the cloud SDKs' default credential chains. The backup suite also runs these tests against the trimmed
 /// build.
 /// </summary>
 [Trait("Duration", "Long")]

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Transfers the leadership of a Raft group and shuts down its leader while unmodified clients send 1,000 requests per second. The check
+# fails if any request fails.
+#   tests/suites/libraries/check-handovers.sh                                tests StackExchange.Redis 2 and 3, ioredis and node-redis
+#   tests/suites/libraries/check-handovers.sh python3 python/_handover.py    tests another client; this example requires redis-py 7
+set -euo pipefail
+cd "$(dirname "$0")"
+. ../../../scripts/prerequisites.sh
+
+status=0
+check() { dotnet "$repository/bench/Handovers/bin/Release/net10.0/Handovers.dll" "$@" || status=1; }
+
+need_dotnet
+build "$repository/bench/Handovers"
+check "$@"
+[ $# -eq 0 ] || exit $status
+
+STACKEXCHANGE_VERSION=3.4.35 build "$repository/bench/Handovers"
+check
+check maintNotifications=Enabled
+
+install npm nodejs npm
+(cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
+check node node/_handover.mjs ioredis
+check node node/_handover.mjs redis
+exit $status

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# Runs the RaftNodeServer and RaftNodeGroup examples from the test kit's README in a new project that doesn't use the Aspire SDK.
+#   check-in-process.sh DIRECTORY REFERENCE [FEED]      REFERENCE is the MSBuild item that references the test kit
+set -euo pipefail
+repository=$(cd "$(dirname "$0")/../../.." && pwd)
+. "$repository/scripts/prerequisites.sh"
+mkdir -p "$1"
+cd "$1"
+
+# example TEXT: prints the C# code block in the README that contains TEXT.
+example() { awk -v text="$1" '/^```/ { if (inside && index(code, text)) printf "%s", code; inside = /csharp/; code = ""; next } { code = code $0 "\n" }' "$repository/Testing/README.md" | grep .; }
+server=$(example RaftNodeServer.StartAsync)
+group=$(example RaftNodeGroup.StartAsync)
+
+cat >InProcess.csproj <<PROJECT
+<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup>
+    <TargetFramework>net10.0</TargetFramework>
+    <ImplicitUsings>enable</ImplicitUsings>
+    <RestoreAdditionalProjectSources>${3-}</RestoreAdditionalProjectSources>
+  </PropertyGroup>
+  <ItemGroup>
+    $2
+    <PackageReference Include="Microsoft.Extensions.TimeProvider.Testing" Version="10.11.1" />
+    <PackageReference Include="StackExchange.Redis" Version="2.13.23" />
+    <PackageReference Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
+    <PackageReference Include="xunit" Version="2.9.3" />
+    <PackageReference Include="xunit.runner.visualstudio" Version="4.0.1" />
+  </ItemGroup>
+</Project>
+PROJECT
+cat >Tests.cs <<CODE
+using Microsoft.Extensions.Time.Testing;
+using RedisLib;
+using RedisTopologies.Testing;
+using StackExchange.Redis;
+using Xunit;
+
+public class Tests
+{
+    [Fact] public async Task Server() { $server }
+    [Fact] public async Task Group() { $group }
+}
+CODE
+dotnet test --configuration Release --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail 'In-process servers: a test failed.'
+! grep -E '"(AWSSDK|Azure\.Storage)' obj/project.assets.json || fail 'In-process servers: the test kit must not depend on the cloud storage SDKs.'
+printf 'In-process servers: passed\n'
