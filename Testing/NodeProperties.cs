@@ -14,5 +14,5 @@ internal static class NodeProperties
     public static readonly IReadOnlyList<string> UnavailableRoles = ["not answering", "paused", "partitioned"];
 
     /// <summary>The values of the role property that indicate that a node accepts writes.</summary>
-    public static readonly IReadOnlyList<string> MasterRoles = ["master", "leader"];
+    public static readonly IReadOnlyList<string> PrimaryRoles = ["master", "leader"];
 }

@@ -12,7 +12,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     private const int MaxErrors = 20;
 
     /// <summary>
-    /// The time to keep measuring after the fault completes. Servers close connections again when they learn of the new master, shortly
+    /// The time to keep measuring after the fault completes. Servers close connections again when they learn of the new primary, shortly
     /// after the failover.
     /// </summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
@@ -32,7 +32,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// Measures an outage by sending HTTP requests repeatedly during a fault, until a request succeeds after the fault has completed.
     /// </summary>
     /// <param name="fault">
-    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillMasterAsync()"/>.
+    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillPrimaryAsync()"/>.
     /// </param>
     /// <param name="call">
     /// A delegate that sends one request. The call counts as failed if it throws or returns an unsuccessful status code.
@@ -52,7 +52,7 @@ public sealed record Outage(int Succeeded, int Failed, TimeSpan LongestGap, IRea
     /// Measures an outage by invoking an operation repeatedly during a fault, until it succeeds after the fault has completed.
     /// </summary>
     /// <param name="fault">
-    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillMasterAsync()"/>.
+    /// A delegate that injects the fault and completes when it is over, such as <see cref="TestTopology.KillPrimaryAsync()"/>.
     /// </param>
     /// <param name="call">
     /// The operation to invoke. It counts as failed if it throws. It must succeed once before the fault is injected and measurement begins,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RedisLib;
 using RedisLib.Connections;
 using RedisLib.Resp;
@@ -35,13 +36,17 @@ public sealed class TestNode
     public string? Role => Property(NodeProperties.Role);
 
     /// <summary>
-    /// Gets a value indicating whether the node accepts writes, either as a running master or as the leader of a Raft group. The value
-    /// is <see langword="false"/> for a master that is partitioned or has been replaced, even if it still accepts writes.
+    /// Gets a value indicating whether the node is a running primary, that is, a Redis master or a Raft leader. The value is
+    /// <see langword="false"/> for a primary that is partitioned or has been replaced, even if it still accepts writes.
     /// </summary>
-    public bool IsMaster => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.MasterRoles.Contains(role)
+    public bool IsPrimary => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.PrimaryRoles.Contains(role)
         && !_topology.Runner.DeposedMasters.Contains(Name);
 
-    /// <summary>Gets the number of hash slots that this master serves. Outside a cluster, a master serves all slots.</summary>
+    /// <summary>An earlier name for <see cref="IsPrimary"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool IsMaster => IsPrimary;
+
+    /// <summary>Gets the number of hash slots that this primary serves. Outside a cluster, a primary serves all slots.</summary>
     internal int Slots => Property(NodeProperties.Slots) is { } slots ? SlotRanges(slots).Sum(range => range.Count) : HashSlot.Count;
 
     /// <summary>Gets a value indicating whether the node had an active role when the topology was last polled.</summary>
@@ -68,17 +73,21 @@ public sealed class TestNode
     /// </summary>
     public Task PauseAsync() => InjectFaultAsync("pause", () => IsPaused);
 
-    /// <summary>Isolates the node from the other nodes to simulate a network partition. Clients can still reach the node.</summary>
+    /// <summary>Partitions the node from the other nodes. Clients can still reach the node.</summary>
     /// <exception cref="NotSupportedException">The topology has no fault injection and is not a Raft group.</exception>
-    public Task CutOffAsync() => TestApplication.HasCommand(Resource, "partition")
+    public Task PartitionAsync() => TestApplication.HasCommand(Resource, "partition")
         ? InjectFaultAsync("partition", () => IsPartitioned)
         : throw new NotSupportedException(
             $"{Name} can't be partitioned from the other nodes because {_topology.Name} has no fault injection. "
             + "Call WithFaultInjection() on the topology. "
             + $"Use {nameof(PauseAsync)} to make it unreachable to both nodes and clients.");
 
+    /// <summary>An earlier name for <see cref="PartitionAsync"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task CutOffAsync() => PartitionAsync();
+
     /// <summary>
-    /// Recovers the node from any injected faults by resuming it, healing its network faults, or restarting it, as needed. A master that
+    /// Recovers the node from any injected faults by resuming it, healing its network faults, or restarting it, as needed. A primary that
     /// a forced failover has replaced becomes a replica.
     /// </summary>
     public async Task RecoverAsync()
@@ -135,7 +144,7 @@ public sealed class TestNode
     /// <summary>Returns the name of the node.</summary>
     public override string ToString() => Name;
 
-    /// <summary>Determines whether this master owns the specified key. Outside a cluster, a master owns every key.</summary>
+    /// <summary>Determines whether this primary owns the specified key. Outside a cluster, a primary owns every key.</summary>
     internal bool Serves(string key) => Property(NodeProperties.Slots) is not { } slots
         || SlotRanges(slots).Any(range => HashSlot.Of(key) >= range.First && HashSlot.Of(key) <= range.Last);
 

@@ -15,7 +15,7 @@ public sealed partial class TestTopology
     /// <exception cref="InvalidOperationException">The resize was rejected or failed. The message contains the reason.</exception>
     public Task AddReplicaAsync(CancellationToken cancellationToken = default) => ResizeAsync("add-replica", null, cancellationToken);
 
-    /// <summary>Removes a node and stops it. If the node is a master, a replica takes over first.</summary>
+    /// <summary>Removes a node and stops it. If the node is a primary, a replica takes over first.</summary>
     /// <param name="node">The node to remove, or <see langword="null"/> to remove the last replica.</param>
     /// <param name="cancellationToken">A token to cancel the resize. Changes that were already made aren't undone.</param>
     /// <inheritdoc cref="AddReplicaAsync" path="/exception"/>

@@ -44,16 +44,16 @@ public sealed partial class TestTopology
     public IReadOnlyList<TestNode> Nodes { get; }
 
     /// <summary>
-    /// Gets the nodes that currently accept writes. A cluster has several masters and other topologies have one. A master that has failed,
-    /// is partitioned, or has been replaced is not included.
+    /// Gets the nodes that currently accept writes. A cluster has several primaries and other topologies have one. A primary that has
+    /// failed, is partitioned, or has been replaced is not included.
     /// </summary>
-    public IReadOnlyList<TestNode> Masters => [.. Nodes.Where(node => node.IsMaster)];
+    public IReadOnlyList<TestNode> Primaries => [.. Nodes.Where(node => node.IsPrimary)];
 
     /// <summary>Gets a value indicating whether every node is running and has its expected role.</summary>
     public bool IsHealthy => _application.GetState(Resource)?.HealthStatus == HealthStatus.Healthy;
 
-    /// <summary>Gets a value indicating whether every hash slot has an available master.</summary>
-    public bool IsServing => Masters.Sum(master => master.Slots) >= HashSlot.Count;
+    /// <summary>Gets a value indicating whether every hash slot has an available primary.</summary>
+    public bool IsServing => Primaries.Sum(primary => primary.Slots) >= HashSlot.Count;
 
     internal FaultRunner Runner { get; }
 
@@ -62,31 +62,32 @@ public sealed partial class TestTopology
     public TestNode Node(string name) => Nodes.FirstOrDefault(node => node.Name == name)
         ?? throw new ArgumentException($"{Name} has no node '{name}'. Available nodes: {string.Join(", ", Nodes)}.", nameof(name));
 
-    /// <summary>Waits until the specified key has a master, and returns that node.</summary>
-    /// <param name="key">The key. It matters only in a cluster, where keys are sharded across masters.</param>
-    public async Task<TestNode> MasterAsync(string key = "")
+    /// <summary>Waits until the specified key has a primary, and returns that node.</summary>
+    /// <param name="key">The key. It matters only in a cluster, where keys are sharded across primaries.</param>
+    public async Task<TestNode> PrimaryAsync(string key = "")
     {
-        TestNode? master = null;
+        TestNode? primary = null;
         await _application.WaitUntilAsync(
-            $"{Name} has a master", () => (master = Masters.FirstOrDefault(node => node.Serves(key))) is not null).ConfigureAwait(false);
-        return master!;
+            $"{Name} has a primary",
+            () => (primary = Primaries.FirstOrDefault(node => node.Serves(key))) is not null).ConfigureAwait(false);
+        return primary!;
     }
 
-    /// <summary>Kills the master and waits until another node has taken over.</summary>
+    /// <summary>Kills the primary and waits until another node has taken over.</summary>
     /// <exception cref="NotSupportedException">The topology doesn't support automatic failover.</exception>
-    public Task KillMasterAsync() => KillMasterAsync(key: "");
+    public Task KillPrimaryAsync() => KillPrimaryAsync(key: "");
 
-    /// <summary>Kills the master that owns the specified key and waits until another node has taken over.</summary>
-    /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
-    public Task KillMasterAsync(string key) => FailMasterAsync(key, master => master.KillAsync());
+    /// <summary>Kills the primary that owns the specified key and waits until another node has taken over.</summary>
+    /// <inheritdoc cref="KillPrimaryAsync()" path="/exception"/>
+    public Task KillPrimaryAsync(string key) => FailPrimaryAsync(key, primary => primary.KillAsync());
 
-    /// <summary>Pauses the master and waits until another node has taken over.</summary>
-    /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
-    public Task PauseMasterAsync() => PauseMasterAsync(key: "");
+    /// <summary>Pauses the primary and waits until another node has taken over.</summary>
+    /// <inheritdoc cref="KillPrimaryAsync()" path="/exception"/>
+    public Task PausePrimaryAsync() => PausePrimaryAsync(key: "");
 
-    /// <summary>Pauses the master that owns the specified key and waits until another node has taken over.</summary>
-    /// <inheritdoc cref="KillMasterAsync()" path="/exception"/>
-    public Task PauseMasterAsync(string key) => FailMasterAsync(key, master => master.PauseAsync());
+    /// <summary>Pauses the primary that owns the specified key and waits until another node has taken over.</summary>
+    /// <inheritdoc cref="KillPrimaryAsync()" path="/exception"/>
+    public Task PausePrimaryAsync(string key) => FailPrimaryAsync(key, primary => primary.PauseAsync());
 
     /// <summary>Performs a manual failover, as for planned maintenance, and waits until every node has its new role.</summary>
     /// <exception cref="NotSupportedException">The topology has only one server.</exception>
@@ -102,14 +103,14 @@ public sealed partial class TestTopology
             await _application.ExecuteAsync(Resource, "heal").ConfigureAwait(false);
         }
 
-        // Recover the sentinels last, because they mark a master as down if it doesn't respond within down-after-milliseconds.
+        // Recover the sentinels last, because they mark a primary as down if it doesn't respond within down-after-milliseconds.
         foreach (var nodes in Nodes.Where(node => node.Role is not null).ToLookup(node => node.Resource.IsSentinel)
             .OrderBy(nodes => nodes.Key))
         {
             await Task.WhenAll(nodes.Select(node => node.EndFaultsAsync())).ConfigureAwait(false);
         }
 
-        // Demote only now, because a deposed master needs a running master to synchronize with.
+        // Demote only now, because a deposed primary needs a running primary to synchronize with.
         foreach (var node in Runner.DeposedMasters)
         {
             await Runner.DemoteIfDeposedAsync(node).ConfigureAwait(false);
@@ -140,18 +141,18 @@ public sealed partial class TestTopology
         return _application.WaitUntilAsync($"{Name}: {text}", () => condition(this), within);
     }
 
-    private async Task FailMasterAsync(string key, Func<TestNode, Task> fault)
+    private async Task FailPrimaryAsync(string key, Func<TestNode, Task> fault)
     {
         // Don't promote a replica automatically. In production, this outage lasts until an operator intervenes, and a test shouldn't hide
         // that.
         if (Resource.Mode == RedisMode.MasterReplica)
         {
             throw new NotSupportedException(
-                $"{Name} doesn't support automatic failover. Kill or pause the node returned by {nameof(MasterAsync)}, "
+                $"{Name} doesn't support automatic failover. Kill or pause the node returned by {nameof(PrimaryAsync)}, "
                 + $"then call {nameof(FailOverAsync)} to promote a replica.");
         }
 
-        await fault(await MasterAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
+        await fault(await PrimaryAsync(key).ConfigureAwait(false)).ConfigureAwait(false);
         await WaitUntilAsync(topology => topology.IsServing).ConfigureAwait(false);
     }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using RedisTopologies.Hosting.Faults;
 
@@ -43,15 +44,19 @@ public sealed class Fault
 
     /// <summary>Partitions the primary from all other nodes. Clients can still reach it.</summary>
     /// <param name="duration">The value of <see cref="Duration"/>.</param>
-    public static Fault IsolatePrimary(TimeSpan? duration = null) =>
+    public static Fault PartitionPrimary(TimeSpan? duration = null) =>
         new(new(node => $"isolate {node}") { Network = node => new NetworkFault.Partition(node) }, duration);
 
+    /// <summary>An earlier name for <see cref="PartitionPrimary"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static Fault IsolatePrimary(TimeSpan? duration = null) => PartitionPrimary(duration);
+
     /// <summary>Kills the primary to simulate a crash, and restarts it when the fault ends.</summary>
-    /// <inheritdoc cref="IsolatePrimary" path="/param"/>
+    /// <inheritdoc cref="PartitionPrimary" path="/param"/>
     public static Fault KillPrimary(TimeSpan? duration = null) => new(new(node => $"kill {node}") { Action = FaultAction.Kill }, duration);
 
     /// <summary>Suspends the primary to simulate a hang, and resumes it when the fault ends.</summary>
-    /// <inheritdoc cref="IsolatePrimary" path="/param"/>
+    /// <inheritdoc cref="PartitionPrimary" path="/param"/>
     public static Fault PausePrimary(TimeSpan? duration = null) =>
         new(new(node => $"pause {node}") { Action = FaultAction.Pause }, duration);
 
@@ -83,7 +88,7 @@ public sealed class Fault
     }
 
     /// <summary>Holds back all traffic between the primary and clients. Its peers can still reach it.</summary>
-    /// <inheritdoc cref="IsolatePrimary" path="/param"/>
+    /// <inheritdoc cref="PartitionPrimary" path="/param"/>
     public static Fault CutOffClients(TimeSpan? duration = null) =>
         new(new(node => $"cut off clients from {node}") { Network = node => new NetworkFault.ClientCut(node) }, duration);
 
