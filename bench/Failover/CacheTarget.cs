@@ -8,8 +8,7 @@ using RedisLib;
 namespace Failover;
 
 /// <summary>
-/// Sends the benchmark load through <c>IDistributedCache</c>, using either RedisLib or Microsoft.Extensions.Caching.StackExchangeRedis with
-/// its default settings.
+/// Sends the benchmark load through <c>IDistributedCache</c>, using either RedisLib or Microsoft.Extensions.Caching.StackExchangeRedis.
 /// </summary>
 internal sealed class CacheTarget : ITarget, IAsyncDisposable
 {

@@ -10,13 +10,16 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
 {
     private const int ReadKeys = 64;
 
+    /// <summary>
+    /// Gives every client the same timeout. It's the default of StackExchange.Redis, and longer than a failover in any topology.
+    /// </summary>
+    private const string TimeoutOptions = "syncTimeout=5000,asyncTimeout=5000";
+
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(0.3);
     private static readonly TimeSpan CoolDown = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// The delay before a replica is manually promoted in the master-replica topology. It matches the Sentinel failure detection time.
-    /// </summary>
+    /// <summary>The delay before a replica is manually promoted in the master-replica topology.</summary>
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(1);
 
     private readonly Stack<IAsyncDisposable> _started = new();
@@ -83,8 +86,8 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
         }
     }
 
-    private string ConnectionString() =>
-        $"{string.Join(',', _servers.Seeds)}{(mode == RedisMode.Sentinel ? $",serviceName={_servers.Specification.ServiceName}" : "")}";
+    private string ConnectionString() => $"{string.Join(',', _servers.Seeds)},{TimeoutOptions}"
+        + (mode == RedisMode.Sentinel ? $",serviceName={_servers.Specification.ServiceName}" : "");
 
     private RedisOptions Options() => RedisConnectionString.Parse(mode, ConnectionString());
 

@@ -21,30 +21,20 @@ internal sealed class Summary
     /// <summary>Prints the summary as a Markdown table.</summary>
     public void Print()
     {
-        Console.WriteLine("| | client | write gap (median, max) | within target | promotion (median, max) | max read gap "
+        Console.WriteLine("| | client | write gap (median, max) | promotion (median, max) | max read gap "
             + "| slowest call | failed requests | acknowledged writes lost |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         foreach (var ((mode, fault, client), rounds) in _rows)
         {
-            var target = GetTarget(mode, fault);
             Console.WriteLine(
                 $"| {mode}, {(fault == Fault.Kill ? "kill -9" : "SIGSTOP")} | {client} "
                 + $"| {FormatMedianAndMax(rounds.Select(round => round.WriteGap))} "
-                + $"| {rounds.Count(round => round.WriteGap <= target)} of {rounds.Count} within {target.TotalSeconds} s "
                 + $"| {FormatMedianAndMax(rounds.Select(round => round.Promotion).OfType<TimeSpan>())} "
                 + $"| {rounds.Max(round => round.ReadGap).TotalSeconds:F2} s | {rounds.Max(round => round.Slowest).TotalSeconds:F2} s "
                 + $"| {rounds.Sum(round => round.Errors.Values.Sum())} "
                 + $"| {rounds.Sum(round => round.Lost)} of {rounds.Sum(round => round.Acknowledged)} |");
         }
     }
-
-    /// <summary>Returns the target time for writes to recover after the fault.</summary>
-    private static TimeSpan GetTarget(RedisMode mode, Fault fault) => TimeSpan.FromSeconds(mode switch
-    {
-        RedisMode.Raft => fault == Fault.Kill ? 0.5 : 1.5,
-        RedisMode.MasterReplica or RedisMode.Sentinel => 3,
-        _ => 4.5,
-    });
 
     private static string FormatMedianAndMax(IEnumerable<TimeSpan> values)
     {
