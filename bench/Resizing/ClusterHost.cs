@@ -45,7 +45,7 @@ internal sealed class ClusterHost : IAsyncDisposable
                 "remove-shard" => cache.RemoveShardAsync(),
                 _ => cache.RecoverAsync(),
             });
-            Console.WriteLine(ReplyPrefix + cache.Masters.Count);
+            Console.WriteLine(ReplyPrefix + cache.Primaries.Count);
         }
     }
 

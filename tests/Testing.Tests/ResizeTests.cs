@@ -14,7 +14,7 @@ public sealed class ResizeTests
         await cache.AddShardAsync();
         await cache.RemoveShardAsync(cache.Node("cache-1"));
 
-        Assert.Equal(["cache-2", "cache-3", "cache-7"], cache.Masters.Select(master => master.Name));
+        Assert.Equal(["cache-2", "cache-3", "cache-7"], cache.Primaries.Select(master => master.Name));
         var rejected = await Assert.ThrowsAsync<InvalidOperationException>(() => cache.RemoveShardAsync());
         Assert.Contains("must keep 3 shards", rejected.Message, StringComparison.Ordinal);
         await cache.RecoverAsync();

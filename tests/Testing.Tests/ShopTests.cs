@@ -16,7 +16,7 @@ public sealed class ShopTests(ITestOutputHelper output)
         await using var shop = await TestApplication.StartAsync(app =>
             app.AddProject<Projects.Shop>("api").WithReference(app.AddRedisSentinel("cache")), output.WriteLine);
         using var api = shop.CreateHttpClient("api");
-        var outage = await Outage.MeasureAsync(shop.Topology("cache").KillMasterAsync, () => api.PostAsync("/orders", content: null));
+        var outage = await Outage.MeasureAsync(shop.Topology("cache").KillPrimaryAsync, () => api.PostAsync("/orders", content: null));
         Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
     }
 
@@ -28,7 +28,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 
         await using var shop = await TestApplication.StartAsync(builder, output.WriteLine);
         using var api = shop.CreateHttpClient("api");
-        var outage = await Outage.MeasureAsync(shop.Topology("cache").KillMasterAsync, () => api.PostAsync("/orders", content: null));
+        var outage = await Outage.MeasureAsync(shop.Topology("cache").KillPrimaryAsync, () => api.PostAsync("/orders", content: null));
         Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
     }
 
@@ -73,7 +73,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 
         using var api = application.CreateHttpClient("api");
         var outage = await Outage.MeasureAsync(
-            raft.KillMasterAsync, () => api.PostAsync("/raft/cache", JsonContent.Create(new { key = "order", value = "one book" })));
+            raft.KillPrimaryAsync, () => api.PostAsync("/raft/cache", JsonContent.Create(new { key = "order", value = "one book" })));
         Assert.True(outage.Succeeded > 0, $"{outage}");
     }
 }

@@ -60,7 +60,7 @@ public sealed class StartTests
         await using var list = IdList.WithLongTimeouts(cache);
 
         var check = cache.CheckWritesAsync(Fault.KillPrimary(TimeSpan.FromMinutes(5)), list.AddAsync, list.ReadAsync);
-        await cache.WaitUntilAsync(topology => topology.Masters.Count == 0 || check.IsCompleted);
+        await cache.WaitUntilAsync(topology => topology.Primaries.Count == 0 || check.IsCompleted);
         Assert.True((await commands.ExecuteCommandAsync("api", KnownResourceCommands.RestartCommand)).Success);
         await File.WriteAllTextAsync(trigger, string.Empty);
 

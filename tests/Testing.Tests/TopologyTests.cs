@@ -17,14 +17,14 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task A_killed_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
-        var killed = await topology.MasterAsync(Key);
+        var killed = await topology.PrimaryAsync(Key);
         await killed.AskAsync("SET", Key, "taken by its master alone");
 
-        await topology.KillMasterAsync(Key);
+        await topology.KillPrimaryAsync(Key);
 
         Assert.Equal("not answering", killed.Role);
         Assert.False(topology.IsHealthy);
-        Assert.NotSame(killed, await topology.MasterAsync(Key));
+        Assert.NotSame(killed, await topology.PrimaryAsync(Key));
         await killed.RecoverAsync();
         await topology.WaitUntilAsync(_ => killed.Role == roleAfterwards);
         await topology.WaitUntilHealthyAsync();
@@ -37,12 +37,12 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task A_paused_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
-        var paused = await topology.MasterAsync(Key);
+        var paused = await topology.PrimaryAsync(Key);
 
-        await topology.PauseMasterAsync(Key);
+        await topology.PausePrimaryAsync(Key);
 
         Assert.Equal("paused", paused.Role);
-        Assert.NotSame(paused, await topology.MasterAsync(Key));
+        Assert.NotSame(paused, await topology.PrimaryAsync(Key));
         await paused.RecoverAsync();
         await topology.WaitUntilAsync(_ => paused.Role == roleAfterwards);
     }
@@ -51,17 +51,17 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task A_master_replica_topology_requires_a_manual_failover()
     {
         var topology = await shared.HealthyAsync("replication");
-        var master = await topology.MasterAsync();
-        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.KillMasterAsync);
+        var master = await topology.PrimaryAsync();
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.KillPrimaryAsync);
         Assert.StartsWith(
             "replication doesn't support automatic failover.", exception.Message, StringComparison.Ordinal);
-        Assert.True(master.IsMaster);
+        Assert.True(master.IsPrimary);
 
         await master.KillAsync();
         Assert.False(topology.IsServing);
         await topology.FailOverAsync();
 
-        Assert.NotSame(master, await topology.MasterAsync());
+        Assert.NotSame(master, await topology.PrimaryAsync());
     }
 
     [Theory]
@@ -72,24 +72,24 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task A_planned_failover_completes_when_another_node_is_the_master(string name)
     {
         var topology = await shared.HealthyAsync(name);
-        var before = topology.Masters;
+        var before = topology.Primaries;
 
         await topology.FailOverAsync();
 
-        Assert.Equal(before.Count, topology.Masters.Count);
-        Assert.Single(topology.Masters.Except(before));
+        Assert.Equal(before.Count, topology.Primaries.Count);
+        Assert.Single(topology.Primaries.Except(before));
     }
 
     [Fact]
     public async Task A_partitioned_leader_is_replaced_but_remains_reachable_by_clients()
     {
         var topology = await shared.HealthyAsync("raft");
-        var leader = await topology.MasterAsync();
+        var leader = await topology.PrimaryAsync();
 
-        await leader.CutOffAsync();
+        await leader.PartitionAsync();
 
         Assert.Equal("partitioned", leader.Role);
-        Assert.NotSame(leader, await topology.MasterAsync());
+        Assert.NotSame(leader, await topology.PrimaryAsync());
         Assert.Equal("PONG", (await leader.AskAsync("PING")).AsString());
         await topology.RecoverAsync();
         Assert.Equal("follower", leader.Role);
@@ -99,7 +99,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task Without_fault_injection_only_a_Raft_node_can_be_partitioned()
     {
         var topology = await shared.HealthyAsync("sentinel");
-        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.Node("sentinel-1").CutOffAsync);
+        var exception = await Assert.ThrowsAsync<NotSupportedException>(topology.Node("sentinel-1").PartitionAsync);
         Assert.Contains("Call WithFaultInjection()", exception.Message, StringComparison.Ordinal);
         Assert.Contains("Use PauseAsync to make it unreachable to both nodes and clients", exception.Message, StringComparison.Ordinal);
     }
@@ -116,7 +116,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
         await using var client = RedisConnection.Create(RedisConnectionString.Parse(topology.Resource.Mode, topology.ConnectionString));
         await client.WriteAsync(Key, "value"u8.ToArray());
         await Task.WhenAll(topology.Nodes.Where(node => node.Role is not null).Select(node => node.StopAsync()));
-        Assert.Empty(topology.Masters);
+        Assert.Empty(topology.Primaries);
 
         await topology.RecoverAsync();
 
@@ -127,7 +127,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     public async Task A_command_can_be_sent_to_a_specific_node()
     {
         var topology = await shared.HealthyAsync("replication");
-        var master = await topology.MasterAsync();
+        var master = await topology.PrimaryAsync();
         await master.AskAsync("SET", Key, "value");
         Assert.Equal(2, (await master.AskAsync("WAIT", 2, 0)).AsInt64());
         foreach (var replica in topology.Nodes.Where(node => node.Role == "replica"))

@@ -41,11 +41,11 @@ internal sealed class IsolationRound(TestTopology topology, IReadOnlyList<Scenar
         {
             // Restore the topology in case the previous round failed.
             await topology.RecoverAsync();
-            var primary = await topology.MasterAsync(HashTag);
+            var primary = await topology.PrimaryAsync(HashTag);
             results = await Task.WhenAll(scenarios.Select(CheckAsync));
             string[] faults = [.. results.Select(result => result.Report?.Fault).OfType<string>().Distinct(StringComparer.Ordinal)];
             error = faults.Length > 1 ? $"The checks injected different faults: {string.Join(", ", faults)}."
-                : await topology.MasterAsync(HashTag) == primary ? $"{primary} is still the primary."
+                : await topology.PrimaryAsync(HashTag) == primary ? $"{primary} is still the primary."
                 : null;
         }
         catch (Exception failure)
@@ -88,7 +88,7 @@ internal sealed class IsolationRound(TestTopology topology, IReadOnlyList<Scenar
             // A control run would make the writers inject their faults at different times.
             var options = new WriteCheckOptions { Interval = TimeSpan.FromSeconds(1.0 / rate), SkipControl = true };
             var report = await topology.CheckWritesAsync(
-                RedisTopologies.Fault.IsolatePrimary(index == 0 ? duration : duration - HealMargin).ForKey(key),
+                RedisTopologies.Fault.PartitionPrimary(index == 0 ? duration : duration - HealMargin).ForKey(key),
                 async id =>
                 {
                     await ready.Value;
@@ -120,7 +120,7 @@ internal sealed class IsolationRound(TestTopology topology, IReadOnlyList<Scenar
     /// <summary>Reads a list directly from the primary, so that the result doesn't depend on the client under test.</summary>
     private async Task<int[]?> ReadAsync(string key)
     {
-        var primary = await topology.MasterAsync(key);
+        var primary = await topology.PrimaryAsync(key);
         var ids = await primary.AskAsync("LRANGE", key, 0, -1);
         return [.. ids.AsArray().Select(id => int.Parse(id.AsString(), CultureInfo.InvariantCulture))];
     }

@@ -26,7 +26,7 @@ internal static class LongPartitionBenchmark
         var deployment = new Deployment(settings.Modes is [var mode] ? mode : RedisMode.MasterReplica);
         await using var application = await TestApplication.StartAsync(builder => deployment.AddTo(builder).WithTls(enabled: false));
         var topology = application.Topology(deployment.Name);
-        var master = await topology.MasterAsync();
+        var master = await topology.PrimaryAsync();
         var replica = topology.Nodes.First(node => node.Role == "replica");
         Console.WriteLine($"""
             {deployment.Mode}: {master} is partitioned from its peers for {duration.TotalSeconds} s while redis-benchmark writes to it.
@@ -44,7 +44,7 @@ internal static class LongPartitionBenchmark
         await using var load = new BenchmarkLoad(GetRelayedEndpoint(master), password);
         await Task.Delay(WarmUp);
         await SampleAsync("Before");
-        await using (await topology.InjectAsync(RedisTopologies.Fault.IsolatePrimary().OnNode(master.Name)))
+        await using (await topology.InjectAsync(RedisTopologies.Fault.PartitionPrimary().OnNode(master.Name)))
         await using (await topology.InjectAsync(RedisTopologies.Fault.CutOffClients().OnNode(replica.Name)))
         {
             var start = Stopwatch.GetTimestamp();

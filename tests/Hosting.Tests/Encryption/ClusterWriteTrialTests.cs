@@ -87,19 +87,19 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
     private static async Task DisruptAsync(Kit application, string fault, string shardKey)
     {
         var cluster = application.Topology("cluster");
-        var primary = await cluster.MasterAsync(shardKey);
+        var primary = await cluster.PrimaryAsync(shardKey);
         switch (fault)
         {
             case "failover":
                 var replica = await FindReplicaAsync(cluster, primary);
                 await application.ExecuteAsync(replica.Resource, "fail-over-to-this");
-                await cluster.WaitUntilAsync(_ => replica.IsMaster && !primary.IsMaster);
+                await cluster.WaitUntilAsync(_ => replica.IsPrimary && !primary.IsPrimary);
                 break;
             case "restart":
                 await primary.StopAsync();
                 break;
             case "kill":
-                await cluster.KillMasterAsync(shardKey);
+                await cluster.KillPrimaryAsync(shardKey);
                 break;
             default:
                 throw new ArgumentException($"'{fault}' is not a fault. Use failover, restart or kill.", nameof(fault));

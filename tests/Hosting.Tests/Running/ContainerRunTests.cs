@@ -84,11 +84,11 @@ public sealed class ContainerRunTests
         await using var application = await KitApplication.StartAsync(app =>
             app.AddRedisSentinel("cache").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithRuntime(RedisRuntime.Container));
         var cache = application.Topology("cache");
-        var lost = await cache.MasterAsync();
+        var lost = await cache.PrimaryAsync();
 
-        await (isPaused ? cache.PauseMasterAsync() : cache.KillMasterAsync());
+        await (isPaused ? cache.PausePrimaryAsync() : cache.KillPrimaryAsync());
 
-        Assert.NotSame(lost, await cache.MasterAsync());
+        Assert.NotSame(lost, await cache.PrimaryAsync());
         await cache.RecoverAsync();
         Assert.Equal("replica", lost.Role);
     }

@@ -72,7 +72,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
         if (!usesNearCache)
         {
             // KEYS looks up no key, so only its name or its flags identify it as a read.
-            var master = await shared.Cache.MasterAsync();
+            var master = await shared.Cache.PrimaryAsync();
             app.Write = id => master.AskAsync("SET", $"{app.Key}:{id}", 1);
             app.Read = async () => string.Join(
                 ' ', (await master.AskAsync("KEYS", $"{app.Key}:*")).AsArray().Select(key => key.AsString().Split(':')[^1]));
@@ -131,7 +131,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
     public async Task Snapshots_and_reads_without_a_key_lookup_do_not_mislead_a_check()
     {
         // Each ID is a key, and each write is followed by a snapshot, so that no change is ever unsaved.
-        var (master, prefix) = (await shared.Cache.MasterAsync(), $"{Guid.NewGuid():N}:");
+        var (master, prefix) = (await shared.Cache.PrimaryAsync(), $"{Guid.NewGuid():N}:");
         async Task WriteAsync(int id)
         {
             await master.AskAsync("SET", $"{prefix}{id}", 1);

@@ -38,16 +38,16 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         }
 
         string[] names = ["replication", "sentinel", "cluster", "raft"];
-        await Task.WhenAll(names.Select(name => CheckAsync(Fault.IsolatePrimary(TimeSpan.FromSeconds(5)), name)));
+        await Task.WhenAll(names.Select(name => CheckAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)), name)));
         await Task.WhenAll(names.Select(name => CheckAsync(Fault.KillPrimaryWithReplicationLag(TimeSpan.FromMilliseconds(200)), name)));
 
         var cluster = application.Topology("cluster");
         await using var clusterList = new IdList(cluster.Options, Key);
         var otherShard = await Assert.ThrowsAsync<FaultCheckException>(() =>
-            cluster.CheckWritesAsync(Fault.IsolatePrimary().ForKey("bar"), clusterList.AddAsync, clusterList.ReadAsync));
-        Assert.Contains($"went to {await cluster.MasterAsync(Key)} and not to", otherShard.Message, StringComparison.Ordinal);
+            cluster.CheckWritesAsync(Fault.PartitionPrimary().ForKey("bar"), clusterList.AddAsync, clusterList.ReadAsync));
+        Assert.Contains($"went to {await cluster.PrimaryAsync(Key)} and not to", otherShard.Message, StringComparison.Ordinal);
         var otherTopology = await Assert.ThrowsAsync<FaultCheckException>(() =>
-            application.Topology("sentinel").CheckWritesAsync(Fault.IsolatePrimary(), clusterList.AddAsync, clusterList.ReadAsync));
+            application.Topology("sentinel").CheckWritesAsync(Fault.PartitionPrimary(), clusterList.AddAsync, clusterList.ReadAsync));
         Assert.Contains("didn't change any data in sentinel", otherTopology.Message, StringComparison.Ordinal);
     }
 
@@ -59,7 +59,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         using var api = shop.CreateHttpClient("api");
         var cache = shop.Topology("cache");
 
-        var report = await cache.CheckWritesAsync(Fault.IsolatePrimary(TimeSpan.FromSeconds(5)),
+        var report = await cache.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)),
             write: n => api.PostAsJsonAsync("/orders", new { id = n }),
             readBack: () => api.GetFromJsonAsync<int[]>("/orders/ids"));
         report.AssertNoneLostOrDuplicated();

@@ -23,10 +23,10 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     [Fact]
     public async Task An_isolated_master_loses_writes_and_the_failure_names_them()
     {
-        var master = await shared.Cache.MasterAsync();
+        var master = await shared.Cache.PrimaryAsync();
 
         var report = await shared.Cache.CheckWritesAsync(
-            Fault.IsolatePrimary(TimeSpan.FromSeconds(2)), _list.AddAsync, _list.ReadAsync, Quick);
+            Fault.PartitionPrimary(TimeSpan.FromSeconds(2)), _list.AddAsync, _list.ReadAsync, Quick);
 
         var failure = Assert.Throws<FaultCheckException>(report.AssertNoneLostOrDuplicated);
         Assert.StartsWith($"Acknowledged but lost ({report.Lost.Count}): {report.Lost[0]}", failure.Message, StringComparison.Ordinal);
@@ -41,14 +41,14 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task A_fault_lasts_until_it_is_disposed()
     {
         var cache = shared.Cache;
-        var master = await cache.MasterAsync();
-        await using (await cache.InjectAsync(Fault.IsolatePrimary()))
+        var master = await cache.PrimaryAsync();
+        await using (await cache.InjectAsync(Fault.PartitionPrimary()))
         {
             await master.AskAsync("SET", "order", "one book");
-            Assert.Empty(cache.Masters);
+            Assert.Empty(cache.Primaries);
         }
 
-        Assert.Same(master, await cache.MasterAsync());
+        Assert.Same(master, await cache.PrimaryAsync());
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     {
         var failure = await Assert.ThrowsAsync<FaultCheckException>(async () =>
         {
-            await using var fault = await shared.Cache.InjectAsync(Fault.IsolatePrimary());
+            await using var fault = await shared.Cache.InjectAsync(Fault.PartitionPrimary());
             throw new InvalidOperationException("The test's own failure.");
         });
 
@@ -68,7 +68,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task A_check_fails_if_the_writes_go_elsewhere()
     {
         var failure = await Assert.ThrowsAsync<FaultCheckException>(() =>
-            shared.Cache.CheckWritesAsync(Fault.IsolatePrimary(), _ => Task.CompletedTask, _list.ReadAsync, Quick));
+            shared.Cache.CheckWritesAsync(Fault.PartitionPrimary(), _ => Task.CompletedTask, _list.ReadAsync, Quick));
 
         Assert.Contains("didn't change any data in cache", failure.Message, StringComparison.Ordinal);
     }
@@ -120,7 +120,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task A_check_fails_if_the_fault_fits_between_two_writes()
     {
         var failure = await Assert.ThrowsAsync<FaultCheckException>(() => shared.Cache.CheckWritesAsync(
-            Fault.IsolatePrimary(TimeSpan.FromSeconds(1)), _list.AddAsync, _list.ReadAsync, new() { Interval = TimeSpan.FromSeconds(2) }));
+            Fault.PartitionPrimary(TimeSpan.FromSeconds(1)), _list.AddAsync, _list.ReadAsync, new() { Interval = TimeSpan.FromSeconds(2) }));
 
         Assert.Contains("could meet no traffic", failure.Message, StringComparison.Ordinal);
     }
@@ -128,7 +128,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     [Fact]
     public async Task Invalid_faults_and_options_are_rejected()
     {
-        Assert.Throws<ArgumentOutOfRangeException>(() => Fault.IsolatePrimary(TimeSpan.Zero));
+        Assert.Throws<ArgumentOutOfRangeException>(() => Fault.PartitionPrimary(TimeSpan.Zero));
         Assert.Throws<ArgumentException>(() => Fault.AddLatency(TimeSpan.FromHours(1)));
         Assert.Throws<ArgumentException>(() => Fault.DropReply("INCR counter"));
         Assert.Throws<ArgumentException>(() => Fault.Split());
@@ -143,14 +143,14 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     [Trait("Duration", "Long")]
     public async Task Recovery_demotes_a_master_that_a_forced_failover_replaced()
     {
-        var deposed = await shared.Cache.MasterAsync();
+        var deposed = await shared.Cache.PrimaryAsync();
         var replica = shared.Cache.Nodes.Single(node => node != deposed);
-        await deposed.CutOffAsync();
+        await deposed.PartitionAsync();
         await shared.Application.ExecuteAsync(shared.Cache.Resource, "force-fail-over");
         await shared.Application.ExecuteAsync(shared.Cache.Resource, "heal");
         await deposed.AskAsync("SET", "only", "on the deposed master");
         Assert.Equal("master", deposed.Role);
-        Assert.Equal([replica], shared.Cache.Masters);
+        Assert.Equal([replica], shared.Cache.Primaries);
 
         await shared.Cache.RecoverAsync();
 
@@ -201,10 +201,10 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task A_canceled_check_restores_the_topology()
     {
         using var cancellation = new CancellationTokenSource();
-        var master = await shared.Cache.MasterAsync();
+        var master = await shared.Cache.PrimaryAsync();
         var check = shared.Cache.CheckWritesAsync(
             Fault.PausePrimary(TimeSpan.FromMinutes(5)), _list.AddAsync, _list.ReadAsync, Quick, cancellation.Token);
-        await shared.Cache.WaitUntilAsync(cache => cache.Masters.Any(node => node != master));
+        await shared.Cache.WaitUntilAsync(cache => cache.Primaries.Any(node => node != master));
 
         await cancellation.CancelAsync();
 
@@ -217,7 +217,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task Faults_that_replace_no_master_lose_nothing_and_an_invented_ID_is_reported()
     {
         var (delay, duration) = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(500));
-        var replica = shared.Cache.Nodes.Single(node => !node.IsMaster).Name;
+        var replica = shared.Cache.Nodes.Single(node => !node.IsPrimary).Name;
         foreach (var fault in (Fault[])[Fault.AddLatency(delay), Fault.LimitBandwidth(2048), Fault.ResetConnections(),
             Fault.CutOneWay().OnNode(replica), Fault.Split(replica)])
         {

@@ -33,7 +33,7 @@ public sealed class UnfencedLockTests(SampleTopologies topologies)
 
         var (ada, bob) = (Book("Ada"), Book("Bob"));
         await ada.RunUntilCardCheckAsync();
-        await using (await raft.InjectAsync(Fault.IsolatePrimary()))
+        await using (await raft.InjectAsync(Fault.PartitionPrimary()))
         {
             await bob.RunUntilCardCheckAsync();
         }

@@ -26,9 +26,9 @@ public sealed class RaftNodeReplicationTests
 
             await cache.FailOverAsync();
             await AddKeyAsync(cache, 2);
-            Assert.NotSame(cache.Nodes[0], await cache.MasterAsync());
+            Assert.NotSame(cache.Nodes[0], await cache.PrimaryAsync());
 
-            await (await cache.MasterAsync()).KillAsync();
+            await (await cache.PrimaryAsync()).KillAsync();
             await cache.FailOverAsync();
             await cache.RecoverAsync();
             await AddKeyAsync(cache, 3);
