@@ -120,7 +120,8 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task A_check_fails_if_the_fault_fits_between_two_writes()
     {
         var failure = await Assert.ThrowsAsync<FaultCheckException>(() => shared.Cache.CheckWritesAsync(
-            Fault.PartitionPrimary(TimeSpan.FromSeconds(1)), _list.AddAsync, _list.ReadAsync, new() { Interval = TimeSpan.FromSeconds(2) }));
+            Fault.PartitionPrimary(TimeSpan.FromSeconds(1)), _list.AddAsync, _list.ReadAsync,
+            new() { Interval = TimeSpan.FromSeconds(2) }));
 
         Assert.Contains("could meet no traffic", failure.Message, StringComparison.Ordinal);
     }
