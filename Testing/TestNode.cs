@@ -40,7 +40,7 @@ public sealed class TestNode
     /// <see langword="false"/> for a primary that is partitioned or has been replaced, even if it still accepts writes.
     /// </summary>
     public bool IsPrimary => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.PrimaryRoles.Contains(role)
-        && !_topology.Runner.DeposedMasters.Contains(Name);
+        && !_topology.Runner.DeposedPrimaries.Contains(Name);
 
     /// <summary>An earlier name for <see cref="IsPrimary"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

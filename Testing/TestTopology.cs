@@ -111,7 +111,7 @@ public sealed partial class TestTopology
         }
 
         // Demote only now, because a deposed primary needs a running primary to synchronize with.
-        foreach (var node in Runner.DeposedMasters)
+        foreach (var node in Runner.DeposedPrimaries)
         {
             await Runner.DemoteIfDeposedAsync(node).ConfigureAwait(false);
         }

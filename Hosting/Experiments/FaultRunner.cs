@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Experiments;
@@ -26,9 +27,13 @@ public sealed class FaultRunner
 
     internal FaultRunner(RunningTopology topology) => _topology = new(new ExperimentTopology(topology));
 
-    /// <summary>Gets the names of the nodes that still acted as masters in the latest poll, although they had been replaced.</summary>
-    public IReadOnlyList<string> DeposedMasters =>
+    /// <summary>Gets the names of the nodes that still acted as primaries in the latest poll, although they had been replaced.</summary>
+    public IReadOnlyList<string> DeposedPrimaries =>
         Topology.Controller.Description is { } description ? Topology.GetDeposedPrimaries(description) : [];
+
+    /// <summary>An earlier name for <see cref="DeposedPrimaries"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IReadOnlyList<string> DeposedMasters => DeposedPrimaries;
 
     private ExperimentTopology Topology => _topology.Value;
 

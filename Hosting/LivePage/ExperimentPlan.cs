@@ -30,7 +30,7 @@ internal sealed record ExperimentPlan(ExperimentFault Fault, IReadOnlyList<Remed
 
     public Fault CreateFault() => Fault switch
     {
-        ExperimentFault.Isolate => RedisTopologies.Fault.IsolatePrimary(),
+        ExperimentFault.Isolate => RedisTopologies.Fault.PartitionPrimary(),
         ExperimentFault.KillWithLag => RedisTopologies.Fault.KillPrimaryWithReplicationLag(Lag),
         ExperimentFault.Kill => RedisTopologies.Fault.KillPrimary(),
         ExperimentFault.Pause => RedisTopologies.Fault.PausePrimary(),

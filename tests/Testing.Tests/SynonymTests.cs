@@ -9,6 +9,7 @@ namespace Testing.Tests;
 public sealed class SynonymTests
 {
     [Theory]
+    [InlineData(typeof(FaultRunner), nameof(FaultRunner.DeposedMasters), nameof(FaultRunner.DeposedPrimaries))]
     [InlineData(typeof(Fault), nameof(Fault.IsolatePrimary), nameof(Fault.PartitionPrimary))]
     [InlineData(typeof(TestNode), nameof(TestNode.CutOffAsync), nameof(TestNode.PartitionAsync))]
     [InlineData(typeof(TestNode), nameof(TestNode.IsMaster), nameof(TestNode.IsPrimary))]
