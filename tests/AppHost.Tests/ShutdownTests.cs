@@ -77,11 +77,11 @@ public sealed class ShutdownTests
 
         await using var first = AppHostProcess.Begin(GetPort(dashboard), FreePorts.Next());
         Assert.NotEqual(0, await first.WaitForExitAsync());
-        Assert.StartsWith($"The dashboard's port {GetPort(dashboard)} is in use", first.Output, StringComparison.Ordinal);
+        Assert.Matches($@"\A.*\b{GetPort(dashboard)}\b.*ASPNETCORE_URLS", first.Output);
 
         await using var second = AppHostProcess.Begin(FreePorts.Next(), GetPort(api));
         Assert.NotEqual(0, await second.WaitForExitAsync());
-        Assert.StartsWith($"The API's port {GetPort(api)} is in use", second.Output, StringComparison.Ordinal);
+        Assert.Matches($@"\A.*\b{GetPort(api)}\b.*--ApiPort", second.Output);
     }
 
     /// <summary>Stops the application with a signal and asserts that no processes or temporary directories remain.</summary>
@@ -117,6 +117,6 @@ public sealed class ShutdownTests
 
     private static int GetPort(TcpListener listener) => ((IPEndPoint)listener.LocalEndpoint).Port;
 
-    private static int CountServers(AppHostProcess run) => run.GetRunningProcesses().Values.Select(command => command.Split(' ')[0])
+    internal static int CountServers(AppHostProcess run) => run.GetRunningProcesses().Values.Select(command => command.Split(' ')[0])
         .Count(program => program == "redis-server" || program.EndsWith("/RaftNode", StringComparison.Ordinal));
 }

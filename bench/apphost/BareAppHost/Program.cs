@@ -1,4 +1,4 @@
-using AppHost;
+using AppHost.Terminal;
 using Microsoft.Extensions.DependencyInjection;
 
 // The baseline for the AppHost startup benchmark. It starts the same number of processes, all idle, plus a minimal web project.

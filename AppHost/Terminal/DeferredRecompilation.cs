@@ -1,4 +1,4 @@
-namespace AppHost;
+namespace AppHost.Terminal;
 
 /// <summary>Delays tiered JIT recompilation in child processes until no new methods have been compiled for five seconds.</summary>
 /// <remarks>

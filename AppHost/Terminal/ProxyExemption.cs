@@ -1,4 +1,4 @@
-namespace AppHost;
+namespace AppHost.Terminal;
 
 /// <summary>
 /// Adds the loopback addresses to <c>no_proxy</c>. Otherwise, .NET sends requests for localhost to the machine's HTTP proxy, including

@@ -1,13 +1,20 @@
+using System.Globalization;
+using System.Net.NetworkInformation;
 using Microsoft.Extensions.Configuration;
+using RedisLib;
 
 // Aspire has only an experimental API for probes.
 #pragma warning disable ASPIREPROBES001
 
-namespace AppHost;
+namespace AppHost.Settings;
 
-/// <summary>Provides extension methods that pass the topologies and Redis settings to the API project.</summary>
-internal static class ApiExtensions
+/// <summary>Configures the port, the probes and the Redis client settings of the API.</summary>
+internal static class ApiSettings
 {
+    private const string PortKey = "ApiPort";
+    private const int DefaultPort = 5180;
+    private const int MaxPort = 65_535;
+
     /// <summary>
     /// The settings in the <c>Redis</c> section that are forwarded to the API. Addresses, passwords and TLS settings come from the topology
     /// resources instead.
@@ -18,26 +25,45 @@ internal static class ApiExtensions
         "WaitForReplicas", "WaitForReplicasTimeout",
     ];
 
-    /// <summary>
-    /// Adds a reference from the API to each topology that will start. For every other topology, passes the reason in an environment
-    /// variable.
-    /// </summary>
-    public static IResourceBuilder<ProjectResource> WithTopologies(this IResourceBuilder<ProjectResource> api, TopologyList topologies)
+    /// <summary>Applies the settings. <paramref name="defaultMode"/> is the mode for routes that don't specify a topology.</summary>
+    /// <exception cref="DistributedApplicationException">The port is invalid or in use.</exception>
+    public static void Apply(IResourceBuilder<ProjectResource> api, RedisMode defaultMode)
     {
-        foreach (var (name, redis, error) in topologies.All)
+        // Disable Aspire's proxy so that its overhead isn't included in measurements of the API's latency.
+        var port = ReadPort(api.ApplicationBuilder);
+        api.WithEndpoint("http", endpoint => (endpoint.Port, endpoint.IsProxied) = (port, false));
+        AddProbes(api);
+
+        // Use a 1-second export timeout. The default of 10 seconds would delay the API's shutdown if the dashboard has already exited.
+        api.WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000");
+        ForwardRedisSettings(api, defaultMode);
+    }
+
+    private static int ReadPort(IDistributedApplicationBuilder builder)
+    {
+        var text = builder.Configuration[PortKey];
+        var port = DefaultPort;
+        if (!string.IsNullOrEmpty(text)
+            && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out port) && port is > 0 and <= MaxPort))
         {
-            _ = error is null ? api.WithReference(redis!).WaitFor(redis!) : api.WithEnvironment($"NotStarted__{name}", error);
+            throw new DistributedApplicationException($"{PortKey}: '{text}' is not a valid port. Use a number from 1 to {MaxPort}.");
         }
 
-        return api;
+        return builder.ExecutionContext.IsRunMode && IsInUse(port)
+            ? throw new DistributedApplicationException(
+                $"The API's port {port} is in use. Stop the process that is using it, or choose another port with --{PortKey}={port + 1}.")
+            : port;
     }
+
+    private static bool IsInUse(int port) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port);
 
     /// <summary>Adds the probes of the published API.</summary>
     /// <remarks>
     /// Readiness doesn't use <c>/health</c>, which fails if any topology is down. All replicas would become unready at once, and the routes
     /// of the working topologies would be unreachable too.
     /// </remarks>
-    public static IResourceBuilder<ProjectResource> WithProbes(this IResourceBuilder<ProjectResource> api)
+    private static void AddProbes(IResourceBuilder<ProjectResource> api)
     {
         // Add the annotations directly, because WithHttpProbe rejects two probes that have the same path.
         EndpointProbeAnnotation CreateProbe(ProbeType type, int failureThreshold) => new()
@@ -52,7 +78,7 @@ internal static class ApiExtensions
             SuccessThreshold = 1,
         };
 
-        return api.WithAnnotation(CreateProbe(ProbeType.Readiness, failureThreshold: 3))
+        api.WithAnnotation(CreateProbe(ProbeType.Readiness, failureThreshold: 3))
             .WithAnnotation(CreateProbe(ProbeType.Liveness, failureThreshold: 9));
     }
 
@@ -60,13 +86,13 @@ internal static class ApiExtensions
     /// Forwards Redis client settings to the API. A setting can apply to all topologies (<c>Redis:NearCache</c>) or to one
     /// (<c>Redis:raft:NearCache</c>).
     /// </summary>
-    public static IResourceBuilder<ProjectResource> WithRedisSettings(this IResourceBuilder<ProjectResource> api, string defaultMode)
+    private static void ForwardRedisSettings(IResourceBuilder<ProjectResource> api, RedisMode defaultMode)
     {
         // Configuration keys are case-insensitive but environment variables aren't. Ignore case so that a user's setting replaces the
         // default.
         var settings = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase)
         {
-            ["Redis:Mode"] = defaultMode,
+            ["Redis:Mode"] = defaultMode.ToString(),
             ["Redis:Client"] = "RedisLib",
         };
         foreach (var (key, value) in api.ApplicationBuilder.Configuration.GetSection("Redis").AsEnumerable())
@@ -81,7 +107,5 @@ internal static class ApiExtensions
         {
             api.WithEnvironment(key.Replace(":", "__", StringComparison.Ordinal), value);
         }
-
-        return api;
     }
 }

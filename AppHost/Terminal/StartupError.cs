@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Options;
 
-namespace AppHost;
+namespace AppHost.Terminal;
 
 /// <summary>Formats one-line error messages for startup failures that the user can fix.</summary>
 internal static class StartupError
 {
+    public const int ExitCode = 1;
+
     private const string InstallHint =
         "Install the Aspire CLI (https://aspire.dev) and rebuild, or set ASPIRE_DCP_PATH (the directory containing dcp) "
         + "and ASPIRE_DASHBOARD_PATH (the path of aspire-managed).";

@@ -1,7 +1,7 @@
-namespace AppHost;
+namespace AppHost.Terminal;
 
 /// <summary>Writes messages to the console, ignoring errors if the terminal has been closed.</summary>
-internal static class Terminal
+internal static class Output
 {
     public static void WriteLine(string line) => Write(Console.Out, line);
 

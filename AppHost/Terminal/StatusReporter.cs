@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Hosting;
 
-namespace AppHost;
+namespace AppHost.Terminal;
 
 /// <summary>
 /// Prints status messages to the terminal: the URLs of the API and the live page, a message when all resources are healthy, and a
@@ -28,7 +28,7 @@ internal sealed class StatusReporter(
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        lifetime.ApplicationStopping.Register(() => Terminal.WriteLine("Shutting down"));
+        lifetime.ApplicationStopping.Register(() => Output.WriteLine("Shutting down"));
         return base.StartAsync(cancellationToken);
     }
 
@@ -48,20 +48,20 @@ internal sealed class StatusReporter(
         var elapsed = TimeProvider.System.GetUtcNow() - GetStartTime();
         foreach (var names in byError.Where(names => names.Key is not null))
         {
-            Terminal.WriteLine($"Not started: {string.Join(", ", names)}. {names.Key}.");
+            Output.WriteLine($"Not started: {string.Join(", ", names)}. {names.Key}.");
         }
 
         foreach (var project in projects)
         {
-            Terminal.WriteLine($"API: {project.GetEndpoint("http").Url}");
+            Output.WriteLine($"API: {project.GetEndpoint("http").Url}");
         }
 
         if (FindLivePage() is { } livePage)
         {
-            Terminal.WriteLine($"{LivePageLink}: {livePage}");
+            Output.WriteLine($"{LivePageLink}: {livePage}");
         }
 
-        Terminal.WriteLine($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
+        Output.WriteLine($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
     }
 
     /// <summary>
@@ -73,7 +73,7 @@ internal sealed class StatusReporter(
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
         if (!cancellationToken.IsCancellationRequested)
         {
-            Terminal.WriteError(
+            Output.WriteError(
                 $"{project.Name} has exited. {await GetLastErrorAsync(project) ?? "See its console log in the dashboard."}");
         }
     }
