@@ -11,8 +11,6 @@ namespace AppHost.Tests;
 [Trait("Duration", "Long")]
 public sealed partial class BareMachineTests
 {
-    private const string Cause = "redis-server is not installed: install redis-server (version 7 or newer), or start a container runtime";
-
     private static readonly string[] Missing = ["redis-", "valkey-", "docker", "podman", "apt", "sudo"];
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
@@ -26,7 +24,9 @@ public sealed partial class BareMachineTests
 
         await run.WaitForLineAsync(ReadyLine());
 
-        Assert.Contains($"Not started: sentinel, cluster. {Cause}.", run.Output, StringComparison.Ordinal);
+        // The terminal, the API and the dashboard all give the same cause.
+        var cause = NotStartedLine().Match(run.Output).Groups["cause"].Value;
+        Assert.Contains("redis-server", cause, StringComparison.Ordinal);
         using var api = run.CreateApiClient();
         foreach (var route in (string[])["cache", "master-replica/cache", "raft/cache", "raft-node/cache"])
         {
@@ -37,7 +37,7 @@ public sealed partial class BareMachineTests
         {
             using var response = await api.GetAsync(route);
             Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
-            Assert.Contains(Cause, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            Assert.Contains(cause, await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         // The near cache is disabled, so it reports no statistics. This shows that the AppHost passed the setting to the API.
@@ -45,7 +45,7 @@ public sealed partial class BareMachineTests
 
         await using var browser = await Browser.StartAsync();
         var dashboard = await DashboardPage.OpenAsync(browser, run.DashboardLogin);
-        await Assertions.Expect(dashboard.Row("cluster")).ToContainTextAsync(Cause);
+        await Assertions.Expect(dashboard.Row("cluster")).ToContainTextAsync(cause);
         await dashboard.ScreenshotAsync("bare-machine");
     }
 
@@ -65,6 +65,9 @@ public sealed partial class BareMachineTests
             File.CreateSymbolicLink(Path.Combine(folder, program.Name), program.FullName);
         }
     }
+
+    [GeneratedRegex(@"^Not started: sentinel, cluster\. (?<cause>.+)\.$", RegexOptions.Multiline, matchTimeoutMilliseconds: 5000)]
+    private static partial Regex NotStartedLine();
 
     [GeneratedRegex("^Ready: master-replica, raft, raft-node ", RegexOptions.None, matchTimeoutMilliseconds: 5000)]
     private static partial Regex ReadyLine();

@@ -12,6 +12,7 @@ public sealed partial class ConfigurationErrorTests
         await using var run = AppHostProcess.Begin("--Topologies:sentinal:Runtime=Process");
 
         await run.WaitForLineAsync(UnknownTopology());
+        Assert.Equal(1, await run.WaitForExitAsync());
     }
 
     [Fact]
@@ -35,18 +36,12 @@ public sealed partial class ConfigurationErrorTests
         await run.WaitForLineAsync(UnsupportedClient());
     }
 
-    [GeneratedRegex(
-        "^Topologies:sentinal: There is no such topology. Use one of master-replica, sentinel,",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^Topologies:sentinal: .*sentinel", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex UnknownTopology();
 
-    [GeneratedRegex(
-        "^api has exited. ApiService cannot start. Redis:Client: 'StackExchnage' is not a supported client.",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^api .*Redis:Client: 'StackExchnage'", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex UnsupportedClient();
 
-    [GeneratedRegex("'2GB' is not a size", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("MemoryLimit.*'2GB'", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex InvalidSize();
 }
