@@ -20,7 +20,7 @@ internal static class SampleHost
         DeferredRecompilation.Apply();
         ProxyExemption.Apply();
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout);
-        builder.Services.AddHostedService<StatusReporter>();
+        builder.Services.AddHostedService<StatusReporter>().AddHostedService<HealthCheckTrigger>();
         try
         {
             return await BuildAndRunAsync(builder) ? 0 : StartupError.ExitCode;
