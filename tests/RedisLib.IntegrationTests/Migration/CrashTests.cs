@@ -96,8 +96,8 @@ public sealed class CrashTests
 
     private static async Task RunWithCrashAsync(Side source, Side target, Party party, CrashPoint crashPoint)
     {
-        await using var toSource = new FaultProxy(source.Endpoint);
-        await using var toTarget = new FaultProxy(target.Endpoint);
+        await using var toSource = new TcpProxy(source.Endpoint);
+        await using var toTarget = new TcpProxy(target.Endpoint);
         var timeout = TimeSpan.FromSeconds(party == Party.Migrator ? 1 : 10);
         await using var migration = new RedisMigration(new MigrationOptions
         {

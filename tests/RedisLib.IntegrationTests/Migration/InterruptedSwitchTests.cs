@@ -66,7 +66,7 @@ public sealed class InterruptedSwitchTests
         await using var target = await Side.StartAsync(isGroup: false);
         await using var migration = await CatchUpAsync(source, target);
         await RedisMigration.RetireAsync(source.Options);
-        await using var toSource = new FaultProxy(source.Endpoint);
+        await using var toSource = new TcpProxy(source.Endpoint);
         await using var from = new MigrationSide(source.Options with { Endpoints = [toSource.Endpoint] });
         await using var to = new MigrationSide(target.Options);
         var recovery = new SwitchRecovery(from, to);
@@ -86,7 +86,7 @@ public sealed class InterruptedSwitchTests
         await using var target = await Side.StartAsync(isGroup: intoGroup);
         await using var migration = await CatchUpAsync(source, target);
         await RedisMigration.RetireAsync(source.Options);
-        await using var toTarget = new FaultProxy(target.Endpoint);
+        await using var toTarget = new TcpProxy(target.Endpoint);
         await using var late = new RedisMigration(source.Options.To(target.Options with { Endpoints = [toTarget.Endpoint] }));
         toTarget.Arm("REPLICAOF", afterReply: false, () => migration.RunAsync());
 

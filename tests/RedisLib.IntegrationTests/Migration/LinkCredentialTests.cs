@@ -18,7 +18,7 @@ public sealed class LinkCredentialTests
     {
         await using var source = await StartWithAsync(SourcePassword);
         await using var target = await StartWithAsync(TargetPassword);
-        await using var toTarget = new FaultProxy(target.Endpoint);
+        await using var toTarget = new TcpProxy(target.Endpoint);
         await using var migration = new RedisMigration(source.Options().To(target.Options() with { Endpoints = [toTarget.Endpoint] }));
         await CatchUpAsync(migration);
         var saved = "";

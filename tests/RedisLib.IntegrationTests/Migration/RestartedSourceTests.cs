@@ -39,8 +39,7 @@ public sealed class RestartedSourceTests
         await using var group = mode == RedisMode.Raft ? await InProcess.FormGroupAsync(1) : null;
         await using var server = group is null ? await InProcess.StartAsync() : null;
         var target = server ?? group!.Servers[0];
-        await using var proxy = new FaultProxy(
-            target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
+        await using var proxy = new TcpProxy(target.Endpoint) { EditReply = reply => reply.Replace("redis_version:8", "redis_version:7") };
         var options = new RedisOptions { Mode = mode, Endpoints = [proxy.Endpoint] }.WithLongTimeouts();
         await using var migration = new RedisMigration(source.Options().To(options));
         await CopyAsync(migration, () => source.SendAsync("SET", "key", 1));

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Net;
-using System.Net.Sockets;
 using RedisLib;
 
 namespace TestServers;
@@ -12,23 +10,15 @@ public sealed class SniRouter : IAsyncDisposable
 {
     private const int RecordHeaderBytes = 5;
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly int _targetPort;
-    private readonly Task _serving;
+    private readonly TcpProxy _proxy;
     private int _routed;
     private int _rejected;
 
     /// <summary>Starts listening. Connections are forwarded to <paramref name="targetPort"/> on the loopback address.</summary>
-    public SniRouter(int targetPort)
-    {
-        _targetPort = targetPort;
-        _listener.Start();
-        _serving = ServeAsync();
-    }
+    public SniRouter(int targetPort) => _proxy = new TcpProxy(new RedisEndpoint("127.0.0.1", targetPort)) { Admit = ReadHelloAsync };
 
     /// <summary>Gets the endpoint that clients connect to.</summary>
-    public RedisEndpoint Endpoint => new("localhost", ((IPEndPoint)_listener.LocalEndpoint).Port);
+    public RedisEndpoint Endpoint => new("localhost", _proxy.Endpoint.Port);
 
     /// <summary>Gets the number of handshakes that had the expected server name.</summary>
     public int Routed => Volatile.Read(ref _routed);
@@ -40,49 +30,16 @@ public sealed class SniRouter : IAsyncDisposable
     private static ReadOnlySpan<byte> ExpectedName => "\0\0\u0009localhost"u8;
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        await _stopping.CancelAsync();
-        await _serving;
-        _listener.Dispose();
-        _stopping.Dispose();
-    }
+    public ValueTask DisposeAsync() => _proxy.DisposeAsync();
 
-    private async Task ServeAsync()
+    private async Task<byte[]?> ReadHelloAsync(Stream client, CancellationToken cancellationToken)
     {
-        var connections = new List<Task>();
-        while (!_stopping.IsCancellationRequested)
-        {
-            var accepting = _listener.AcceptTcpClientAsync(_stopping.Token).AsTask();
-            await ((Task)accepting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (accepting.IsCompletedSuccessfully)
-            {
-                connections.Add(RouteAsync(await accepting));
-            }
-        }
-
-        // Ignore connection errors, which occur when either side closes the connection or the router stops.
-        await Task.WhenAll(connections).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private async Task RouteAsync(TcpClient accepted)
-    {
-        using TcpClient client = accepted, server = new();
-        var (incoming, token) = (client.GetStream(), _stopping.Token);
         var header = new byte[RecordHeaderBytes];
-        await incoming.ReadExactlyAsync(header, token);
+        await client.ReadExactlyAsync(header, cancellationToken);
         var hello = new byte[BinaryPrimitives.ReadUInt16BigEndian(header.AsSpan(^sizeof(ushort)))];
-        await incoming.ReadExactlyAsync(hello, token);
-        if (hello.AsSpan().IndexOf(ExpectedName) < 0)
-        {
-            Interlocked.Increment(ref _rejected);
-            return;
-        }
-
-        Interlocked.Increment(ref _routed);
-        await server.ConnectAsync(IPAddress.Loopback, _targetPort, token);
-        var outgoing = server.GetStream();
-        await outgoing.WriteAsync((byte[])[.. header, .. hello], token);
-        await Task.WhenAny(incoming.CopyToAsync(outgoing, token), outgoing.CopyToAsync(incoming, token));
+        await client.ReadExactlyAsync(hello, cancellationToken);
+        var isExpected = hello.AsSpan().IndexOf(ExpectedName) >= 0;
+        Interlocked.Increment(ref isExpected ? ref _routed : ref _rejected);
+        return isExpected ? [.. header, .. hello] : null;
     }
 }

@@ -1,6 +1,7 @@
 using RaftNode.Raft.Core.Messages;
 using RaftNode.Raft.Transport;
 using RaftNode.Tests.Raft.Transport.Codec;
+using RedisLib;
 using TestServers;
 
 namespace RaftNode.Tests.Raft.Transport;
@@ -24,21 +25,21 @@ public sealed class ResetTests
         {
             OnTick = transport => SendToPeers(transport, (ulong)id),
         }).ToArray();
-        var proxies = nodes.Select(node => new ResettingProxy(node.Port)).ToArray();
+        var proxies = nodes.Select(node => new TcpProxy(new RedisEndpoint("127.0.0.1", node.Port))).ToArray();
         try
         {
             await AssertDeliveryAsync(nodes, proxies);
         }
         finally
         {
-            Array.ForEach(proxies, proxy => proxy.Dispose());
+            await Task.WhenAll(proxies.Select(proxy => proxy.DisposeAsync().AsTask()));
             Array.ForEach(nodes, node => node.Dispose());
         }
     }
 
-    private static async Task AssertDeliveryAsync(TransportNode[] nodes, ResettingProxy[] proxies)
+    private static async Task AssertDeliveryAsync(TransportNode[] nodes, TcpProxy[] proxies)
     {
-        var members = TransportNodes.Members(nodes.Zip(proxies, (node, proxy) => (node.Id, proxy.Port)));
+        var members = TransportNodes.Members(nodes.Zip(proxies, (node, proxy) => (node.Id, proxy.Endpoint.Port)));
         foreach (var node in nodes)
         {
             node.SetMembers(members);
@@ -85,7 +86,7 @@ public sealed class ResetTests
         }
     }
 
-    private static async Task ResetAsync(ResettingProxy[] proxies, Func<bool> isEnough)
+    private static async Task ResetAsync(TcpProxy[] proxies, Func<bool> isEnough)
     {
         var start = TimeProvider.System.GetTimestamp();
         using var timer = new PeriodicTimer(ResetInterval);

@@ -10,7 +10,7 @@ public sealed class SharedAddressTests
     public async Task Writes_follow_the_address_to_another_master()
     {
         await using var topology = await FormedTopology.CreateAsync(await MasterReplicaServers.StartAsync(replicas: 1));
-        await using var address = new Forwarder(topology.Servers.DataNodes[0].Endpoint);
+        await using var address = new TcpProxy(topology.Servers.DataNodes[0].Endpoint);
         await using var connection = RedisConnection.Create(
             FormedTopology.OptionsFor(topology.Servers) with { Endpoints = [address.Endpoint] });
         await connection.WriteAsync("before", "value"u8.ToArray());
