@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using RedisTopologies.Hosting.Publishing;
 
 namespace Hosting.Tests.Publishing;
 
@@ -6,10 +7,18 @@ namespace Hosting.Tests.Publishing;
 /// Compares the published files with recorded baselines. Set <c>PUBLISHING_RECORD=1</c> to regenerate the baselines, and review them before
 /// committing.
 /// </summary>
+/// <remarks>
+/// A baseline contains only generated text. The line <c># &lt;source NAME&gt;</c> stands for an exact copy of the source file NAME.
+/// </remarks>
 public sealed class PublishedFilesTests
 {
     private const string RecordVariable = "PUBLISHING_RECORD";
     private const string ScriptExtension = ".sh";
+
+    /// <summary>The contents of the files that the hosting package copies to its output, by file name.</summary>
+    private static readonly Dictionary<string, string> Sources = typeof(NodeScript).Assembly.GetManifestResourceNames()
+        .Where(name => Path.GetExtension(name) is ScriptExtension or ".bicep" or ".yaml" or ".json")
+        .ToDictionary(name => name, NodeScript.Read, StringComparer.Ordinal);
 
     [Theory]
     [InlineData("compose")]
@@ -57,7 +66,8 @@ public sealed class PublishedFilesTests
     private static async Task CompareAsync(string target, string baseline, Action<IDistributedApplicationBuilder> configure)
     {
         using var application = new PublishedApp();
-        var published = (await application.PublishAsync(target, configure)).ToDictionary(StringComparer.Ordinal);
+        var published = (await application.PublishAsync(target, configure))
+            .ToDictionary(file => file.Key, file => AbbreviateSources(file.Value), StringComparer.Ordinal);
         published.Add("log.txt", application.Log);
         if (Environment.GetEnvironmentVariable(RecordVariable) is "1")
         {
@@ -74,6 +84,9 @@ public sealed class PublishedFilesTests
             published.Keys.Select(file => GetPath(baseline, file)).Order(StringComparer.Ordinal));
         Assert.All(published, file => Assert.Equal(File.ReadAllText(GetPath(baseline, file.Key)), file.Value));
     }
+
+    private static string AbbreviateSources(string published) =>
+        Sources.Aggregate(published, (text, source) => text.Replace(source.Value, $"# <source {source.Key}>\n", StringComparison.Ordinal));
 
     private static void Record(string baseline, IReadOnlyDictionary<string, string> files)
     {
