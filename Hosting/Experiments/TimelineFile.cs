@@ -10,15 +10,14 @@ internal static class TimelineFile
     private const int MaxErrors = 20;
 
     private const string PageCss = """
-        :root { color-scheme: light dark; font: 14px/1.5 "Segoe UI", system-ui, sans-serif; }
-        body { max-width: 1100px; margin: 32px auto; padding: 0 24px; }
-        body { color: light-dark(#242424, #f0f0f0); background: light-dark(#fff, #1f1f1f); }
-        h1 { font-size: 22px; margin-bottom: 4px; }
-        h2 { font-size: 15px; margin: 24px 0 4px; }
-        .finding { margin: 6px 0; padding: 2px 10px; border-left: 3px solid light-dark(#c50f1f, #ff7b84); font-weight: 600; }
-        .tl { margin-top: 16px; }
-        td { padding: 1px 16px 1px 0; vertical-align: top; overflow-wrap: anywhere; }
-        td:first-child { width: 64px; text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
+        body { background: var(--surface); }
+        main { display: block; max-width: 1148px; padding: 32px 24px; }
+        h1 { font-size: 22px; }
+        h2 { margin: 24px 0 4px; }
+        .finding { margin: 6px 0; padding: 2px 10px; border-left: 3px solid var(--error); font-weight: 600; }
+        #writes { overflow: hidden; border-block: 1px solid var(--border); }
+        td { padding: 1px 16px 1px 0; border: 0; vertical-align: top; overflow-wrap: anywhere; }
+        td:first-child { width: 130px; text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
         """;
 
     /// <summary>Saves the timeline under a unique name, and returns an exception that lists the findings and the path.</summary>
@@ -53,6 +52,8 @@ internal static class TimelineFile
     private static string Render(WriteReport report, IReadOnlyList<string> findings)
     {
         var title = Escape($"{report.Topology}: {report.Fault}");
+        var outcomes = report.Writes.GroupBy(write => write.Outcome, write => write.Id).OrderBy(ids => ids.Key).Select(ids =>
+            (string.Create(CultureInfo.InvariantCulture, $"{ids.Count()} {TimelineSvg.GetName(ids.Key)}"), WriteLedger.FormatRanges(ids)));
         var events = report.Events.Select(one =>
             (string.Create(CultureInfo.InvariantCulture, $"{report.ToSeconds(one.Time):0.00} s"), one.Description));
         var errors = report.Writes.Select(write => write.Error).OfType<string>().CountBy(error => error, StringComparer.Ordinal)
@@ -67,20 +68,26 @@ internal static class TimelineFile
             <head>
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
-            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <meta http-equiv="Content-Security-Policy"
+                  content="default-src 'none'; style-src 'unsafe-inline'; script-src {TimelineSvg.ScriptSource}">
             <title>{title}</title>
             <style>
-            {PageCss}
             {TimelineSvg.Css}
+            {PageCss}
             </style>
             </head>
             <body>
+            <main>
             <h1>{title}</h1>
             {string.Concat(findings.Concat(report.Warnings).Select(finding => $"<p class=\"finding\">{Escape(finding)}</p>"))}
+            <h2>Timeline</h2>
+            <p class="muted">{Escape(report.DescribeTimes())}</p>
             {TimelineSvg.Render(report)}
+            {RenderTable("Write IDs by outcome", [.. outcomes])}
             {RenderTable("Events", [.. events])}
             {RenderTable("Writes with an unknown outcome", [.. unknown])}
             {RenderTable("Errors", [.. errors])}
+            </main>
             </body>
             </html>
             """;

@@ -1,4 +1,5 @@
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Hosting.LivePage;
 
@@ -43,18 +44,12 @@ internal sealed record DataRisk(string Name, string Reason);
 /// <param name="Explanation">The verdict or the reason that the topology was skipped, or null if there is no result yet.</param>
 internal sealed record ExperimentRow(string Name, IReadOnlyList<RunView> Runs, string? Explanation);
 
-/// <summary>Describes one run on one topology. Times are in seconds since the start of the fault.</summary>
-internal sealed record RunView(Remedy Remedy)
+/// <summary>Describes one run on one topology.</summary>
+internal sealed record RunView(Remedy Remedy) : TimelineView
 {
-    /// <summary>The number of decimal places of a time. A hundredth of a second is less than a pixel.</summary>
-    private const int TimeDigits = 2;
-
     public RunState State { get; init; }
 
     public string? Error { get; init; }
-
-    /// <summary>Gets the name of the node that the fault targets, or null if the fault hasn't started.</summary>
-    public string? Target { get; init; }
 
     public bool IsPending => State is RunState.Waiting or RunState.Running;
 
@@ -79,47 +74,21 @@ internal sealed record RunView(Remedy Remedy)
     /// <summary>Gets a value indicating whether no write succeeded after the fault ended.</summary>
     public bool NeverResumed { get; init; }
 
-    /// <summary>Gets the times of the writes, by outcome.</summary>
-    public IReadOnlyDictionary<WriteOutcome, double[]> Writes { get; init; } = new Dictionary<WriteOutcome, double[]>();
-
     /// <summary>Gets the number of writes that the client saw succeed, whether or not they survived.</summary>
     public int Acknowledged { get; init; }
 
     public double Downtime { get; init; }
 
-    public double? FaultEnd { get; init; }
-
-    public double End { get; init; }
-
-    /// <summary>Gets the role changes and the operator's steps.</summary>
-    public IReadOnlyList<RunEvent> Events { get; init; } = [];
-
-    public static RunView Create(Remedy remedy, WriteReport report)
+    public static RunView Create(Remedy remedy, WriteReport report) => Fill(new RunView(remedy), report) with
     {
-        double ToSeconds(TimeSpan time) => Math.Round(report.ToSeconds(time), TimeDigits);
-
-        return new RunView(remedy)
-        {
-            State = report.IsComplete ? RunState.Completed : RunState.Running,
-            Target = report.Target,
-            Violations = report.IsComplete ? report.DescribeViolations() : [],
-            LostExistingData = report.ExistingLost.Count > 0,
-            UnknownButStored = report.Writes.Count(write => write is { Outcome: WriteOutcome.Unknown, Copies: > 0 }),
-            NeverResumed = report is { IsComplete: true, HasResumed: false },
-            Writes = report.Writes
-                .GroupBy(write => write.Outcome, write => ToSeconds(write.TimelinePosition))
-                .ToDictionary(outcome => outcome.Key, outcome => outcome.ToArray()),
-            Acknowledged = report.Writes.Count(write => write.IsAcknowledged),
-            Downtime = report.Downtime.TotalSeconds,
-            FaultEnd = report.FaultEnd is { } end ? ToSeconds(end) : null,
-            End = ToSeconds(report.Elapsed),
-
-            // The fault is drawn as a band, so its start and end need no labels.
-            Events = [.. report.Steps.Select(step => new RunEvent(ToSeconds(step.Time), step.Description))],
-        };
-    }
+        State = report.IsComplete ? RunState.Completed : RunState.Running,
+        Violations = report.IsComplete ? report.DescribeViolations() : [],
+        LostExistingData = report.ExistingLost.Count > 0,
+        UnknownButStored = report.Writes.Count(write => write is { Outcome: WriteOutcome.Unknown, Copies: > 0 }),
+        NeverResumed = report is { IsComplete: true, HasResumed: false },
+        Acknowledged = report.Writes.Count(write => write.IsAcknowledged),
+        Downtime = report.Downtime.TotalSeconds,
+    };
 
     public int Count(WriteOutcome outcome) => Writes.GetValueOrDefault(outcome)?.Length ?? 0;
 }
-
-internal sealed record RunEvent(double Time, string Description);

@@ -5,6 +5,9 @@ import { createScale, drawAxis, drawLegend, drawRun } from './timeline.js';
 
 const remedyNames = { wait: 'WAIT', minReplicas: 'min-replicas' };
 
+/** The minimum time to show after the start of the fault, so that the axis doesn't rescale while the fault lasts. */
+const minSeconds = 10;
+
 const getColumns = remedies =>
   ['Acknowledged', 'Lost', 'Duplicated', 'Rejected', 'Unknown', 'Downtime', ...remedies.map(remedy => `Lost with ${remedyNames[remedy]}`)];
 const count = (run, outcome) => run.writes[outcome]?.length ?? 0;
@@ -39,7 +42,7 @@ function getHeadline({ state, headline }) {
 
 function drawTimelines(rows) {
   const runs = rows.flatMap(row => row.runs);
-  const scale = createScale(runs, byId('axis').clientWidth);
+  const scale = createScale(runs, byId('axis').clientWidth, minSeconds);
   setChildren(byId('axis'), drawAxis(scale));
   setChildren(byId('legend'), drawLegend(runs));
   setChildren(byId('lanes'), rows.flatMap(row => row.runs.map(run => html(

@@ -1,10 +1,10 @@
-// Draws the writes of an experiment. All runs share one time axis, whose origin is the start of the fault.
+// Draws writes on the live page and in saved reports. All runs share one time axis, whose origin is the start of the fault.
 
 import { html, svg } from './dom.js';
 
 /** The mark of each outcome. Writes that the client saw succeed are in the upper lane, and failed writes in the lower one. */
 const outcomes = {
-  acknowledged: { lane: 0, spacing: 4, shape: 'm0-5v10', meaning: 'acknowledged, not checked yet' },
+  acknowledged: { lane: 0, spacing: 4, shape: 'm0-5v10', meaning: 'acknowledged, not read back' },
   stored: { lane: 0, spacing: 4, shape: 'm0-5v10', meaning: 'stored' },
   lost: { lane: 0, spacing: 10, shape: 'm-3-4 6 8m0-8-6 8', meaning: 'acknowledged, then lost', isHighlighted: true },
   duplicated: { lane: 0, spacing: 10, shape: 'm0-4 3.5 4-3.5 4-3.5-4z', meaning: 'stored twice', isHighlighted: true },
@@ -18,9 +18,6 @@ const plotHeight = 62;
 const labelBaseline = 54;
 const margin = 16;
 
-/** The minimum time to show after the start of the fault, so that the axis doesn't rescale while the fault lasts. */
-const minSeconds = 10;
-
 /** A generous estimate of the width of a character, which keeps event labels from overlapping. */
 const characterWidth = 5.9;
 
@@ -29,12 +26,13 @@ const minTickDistance = 72;
 /** The shortest time without an acknowledgment that is drawn as downtime. Shorter pauses are normal on a busy machine. */
 const minGapSeconds = 0.5;
 
-/** Returns the mapping from seconds to pixels, and the times of the ticks. */
-export function createScale(runs, width) {
+/** Returns the mapping from seconds to pixels, and the times of the ticks. The axis extends to at least `minSeconds`. */
+export function createScale(runs, width, minSeconds) {
   const first = Math.min(-1.5, ...runs.flatMap(run => Object.values(run.writes).map(times => times[0])));
   const last = Math.max(minSeconds, ...runs.map(run => Math.ceil(run.end)));
-  const perSecond = (width - 2 * margin) / (last - first);
-  const step = [1, 2, 5, 10, 30].find(seconds => seconds * perSecond >= minTickDistance) ?? 60;
+  const perSecond = Math.max(1, width - 2 * margin) / (last - first);
+  const minStep = minTickDistance / perSecond;
+  const step = [1, 2, 5, 10, 30].find(seconds => seconds >= minStep) ?? 60 * Math.ceil(minStep / 60);
   const ticks = Array.from({ length: Math.floor(last / step) + 1 }, (_, index) => index * step);
   return { width, ticks, toX: seconds => Math.round(margin + (seconds - first) * perSecond) };
 }
