@@ -9,6 +9,7 @@ const headers = { Authorization: `Bearer ${new URLSearchParams(location.hash.sli
 
 class ApiError extends Error {}
 
+/** @param {string} path @param {RequestInit} options */
 async function send(path, options) {
   const response = await fetch(`api/${path}`, { ...options, headers });
   if (!response.ok) {
@@ -17,7 +18,12 @@ async function send(path, options) {
   return response;
 }
 
-/** Sends a request and returns the JSON response. Throws an error whose message can be shown to the user. */
+/**
+ * Sends a request and returns the JSON response. Throws an error whose message can be shown to the user.
+ * @param {string} method
+ * @param {string} path
+ * @param {object} [body]
+ */
 export async function request(method, path, body) {
   try {
     return await (await send(path, { method, body: body && JSON.stringify(body) })).json();
@@ -26,17 +32,19 @@ export async function request(method, path, body) {
   }
 }
 
+/** @param {(message: StateMessage) => void} onMessage */
 async function readState(onMessage) {
   const abort = new AbortController();
   let watchdog = setTimeout(() => abort.abort(), silenceLimitMs);
   try {
-    const reader = (await send('state', { signal: abort.signal })).body.pipeThrough(new TextDecoderStream()).getReader();
+    const body = /** @type {ReadableStream} */ ((await send('state', { signal: abort.signal })).body);
+    const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     let partial = '';
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       clearTimeout(watchdog);
       watchdog = setTimeout(() => abort.abort(), silenceLimitMs);
       const lines = (partial + chunk.value).split('\n');
-      partial = lines.pop();
+      partial = lines.pop() ?? '';
       if (lines.some(line => line)) {
         // Only the newest value of each property matters.
         try {
@@ -53,7 +61,11 @@ async function readState(onMessage) {
   }
 }
 
-/** Follows the state of the application, and reconnects whenever the stream ends. */
+/**
+ * Follows the state of the application, and reconnects whenever the stream ends.
+ * @param {(message: StateMessage) => void} onMessage
+ * @param {(problem: string) => void} onDisconnected
+ */
 export async function followState(onMessage, onDisconnected) {
   for (;;) {
     const error = await readState(onMessage).catch(failure => failure);

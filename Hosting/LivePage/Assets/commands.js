@@ -4,17 +4,25 @@ import { request } from './api.js';
 import { byId, html, icon, setChildren, syncList } from './dom.js';
 import { describeNode } from './nodes.js';
 
+/** @typedef {{ name: string, path: string }} Panel */
+
 /** The interval at which the open panel refreshes which commands are enabled. */
 const refreshIntervalMs = 250;
 
-const dialog = byId('commands');
+const dialog = /** @type {HTMLDialogElement} */ (byId('commands'));
 const list = byId('commands-list');
 const states = new Map();
 
-/** The resource that the panel shows. Each opening gets a new object, so that late responses for an earlier one are ignored. */
+/**
+ * The resource that the panel shows. Each opening gets a new object, so that late responses for an earlier one are ignored.
+ * @type {Panel | null}
+ */
 let current = null;
 
-/** Renders the tables and paragraphs of a command's Markdown output. Everything else stays plain text. */
+/**
+ * Renders the tables and paragraphs of a command's Markdown output. Everything else stays plain text.
+ * @param {string} markdown
+ */
 function renderDetails(markdown) {
   return markdown.trim().split(/\r?\n\s*\n/).map(block => {
     if (!block.startsWith('|')) {
@@ -29,6 +37,7 @@ function renderDetails(markdown) {
   });
 }
 
+/** @param {Panel} panel @param {Severity} severity @param {string} message @param {string} [details] */
 function showResult(panel, severity, message, details) {
   if (panel === current) {
     const heading = html('p', {}, icon(severity === 'neutral' ? 'busy' : severity), message);
@@ -36,16 +45,19 @@ function showResult(panel, severity, message, details) {
   }
 }
 
+/** @param {Panel} panel @param {Command} command @param {Record<string, string>} values */
 async function run(panel, command, values) {
   showResult(panel, 'neutral', `Running "${command.displayName}"…`);
   try {
+    /** @type {CommandResult} */
     const result = await request('POST', `${panel.path}/${encodeURIComponent(command.name)}`, values);
     showResult(panel, result.success ? 'success' : 'error', result.message ?? `"${command.displayName}" succeeded`, result.details);
   } catch (error) {
-    showResult(panel, 'error', error.message);
+    showResult(panel, 'error', /** @type {Error} */ (error).message);
   }
 }
 
+/** @param {Command['arguments'][number]} argument */
 function createInput({ name, type, value, required, options }) {
   if (type === 'choice' && options) {
     const items = options.map(option => html('option', { value: option.key, selected: option.key === value }, option.value));
@@ -56,10 +68,15 @@ function createInput({ name, type, value, required, options }) {
     : html('input', { name, value, required, step: 'any', type: { number: 'number', secretText: 'password' }[type] ?? 'text' });
 }
 
-/** Creates the form that confirms a command and collects its arguments. */
+/**
+ * Creates the form that confirms a command and collects its arguments.
+ * @param {Panel} panel
+ * @param {Command} command
+ * @param {() => void} close
+ */
 function createForm(panel, command, close) {
   const inputs = command.arguments.map(createInput);
-  function submit(event) {
+  function submit(/** @type {Event} */ event) {
     event.preventDefault();
     close();
     const values = inputs.map(input => [input.name, input.type === 'checkbox' ? `${input.checked}` : input.value]);
@@ -77,6 +94,7 @@ function createForm(panel, command, close) {
       html('button', { type: 'button', class: 'button', click: close }, 'Cancel')));
 }
 
+/** @param {Panel} panel @param {Command} command */
 function createCommand(panel, command) {
   const button = html(
     'button',
@@ -98,7 +116,7 @@ function createCommand(panel, command) {
     }
     if (command.confirmation || command.arguments.length > 0) {
       element.append(createForm(panel, command, closeForm));
-      element.querySelector('form :is(input, select, button)').focus();
+      /** @type {HTMLElement} */ (element.querySelector('form :is(input, select, button)')).focus();
     } else {
       run(panel, command, {});
     }
@@ -106,50 +124,60 @@ function createCommand(panel, command) {
 
   return {
     element,
-    update(latest) {
+    update(/** @type {Command} */ latest) {
       command = latest;
 
       // A button with the disabled attribute would lose the keyboard focus.
-      button.setAttribute('aria-disabled', !command.isEnabled);
+      button.setAttribute('aria-disabled', `${!command.isEnabled}`);
     },
   };
 }
 
+/** @param {Panel} panel @param {Command[]} commands */
+const showCommands = (panel, commands) => syncList(list, commands, command => createCommand(panel, command));
+
+/** @param {Panel} panel */
 async function followCommands(panel) {
   while (panel === current) {
+    /** @type {Command[] | undefined} */
     const commands = await request('GET', panel.path).catch(error => showResult(panel, 'error', error.message));
     if (commands && panel === current) {
       const position = [...list.children].findIndex(item => item.contains(document.activeElement));
-      syncList(list, commands, command => createCommand(panel, command));
+      showCommands(panel, commands);
 
       // A command can replace itself, as Resume replaces Pause.
       if (position >= 0 && !list.contains(document.activeElement)) {
-        (list.children[position] ?? list.lastElementChild)?.firstElementChild.focus();
+        (list.children[position] ?? list.lastElementChild)?.querySelector('button')?.focus();
       }
     }
     await new Promise(resolve => setTimeout(resolve, refreshIntervalMs));
   }
 }
 
-/** Opens the panel on the side of the window that leaves the opener's topology visible. */
+/**
+ * Opens the panel on the side of the window that leaves the opener's topology visible.
+ * @param {string} name
+ * @param {Element} opener
+ */
 export function openCommands(name, opener) {
-  const card = opener.closest('.card').getBoundingClientRect();
+  const card = (opener.closest('.card') ?? opener).getBoundingClientRect();
   dialog.classList.toggle('left', card.left > innerWidth - card.right);
   current = { name, path: `resources/${encodeURIComponent(name)}/commands` };
   setChildren(byId('commands-title'), name);
   setChildren(byId('commands-state'), states.get(name));
   setChildren(byId('commands-result'));
-  syncList(list, []);
+  showCommands(current, []);
   dialog.showModal();
   followCommands(current);
 }
 
+/** @param {TopologyView[]} topologies */
 export function showResourceStates(topologies) {
   for (const topology of topologies) {
     states.set(topology.name, [topology.status, ...topology.faults].join(', '));
     topology.nodes.forEach(node => states.set(node.name, describeNode(node)));
   }
-  setChildren(byId('commands-state'), states.get(current?.name));
+  setChildren(byId('commands-state'), current && states.get(current.name));
 }
 
 byId('commands-close').append(icon('close'));

@@ -18,6 +18,10 @@ const iconPaths = {
   theme: 'M13.5 9.6A5.8 5.8 0 0 1 6.4 2.5a5.8 5.8 0 1 0 7.1 7.1Z',
 };
 
+/** @param {Child} child @returns {(Node | string)[]} */
+const flatten = child => (Array.isArray(child) ? child.flatMap(flatten) : child == null || child === false ? [] : [child]);
+
+/** @template {HTMLElement | SVGElement} T @param {T} element @param {Attributes} attributes @param {Child[]} children */
 function fill(element, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
     if (name === 'style') {
@@ -25,24 +29,32 @@ function fill(element, attributes, children) {
     } else if (typeof value === 'function') {
       element.addEventListener(name, value);
     } else if (value != null && value !== false) {
-      element.setAttribute(name, value);
+      element.setAttribute(name, `${value}`);
     }
   }
-  element.append(...children.flat(Infinity).filter(child => child != null && child !== false));
+  element.append(...flatten(children));
   return element;
 }
 
+/** @template {keyof HTMLElementTagNameMap} K @param {K} tag @param {Attributes} attributes @param {Child[]} children */
 export const html = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
 
+/** @param {keyof SVGElementTagNameMap} tag @param {Attributes} attributes @param {Child[]} children */
 export const svg = (tag, attributes = {}, ...children) =>
   fill(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 
+/** @param {keyof typeof iconPaths} name */
 export const icon = name =>
   svg('svg', { class: `icon icon-${name}`, viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: iconPaths[name] }));
 
-export const byId = id => document.getElementById(id);
+/** @param {string} id */
+export const byId = id => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** Replaces the children of an element unless they are unchanged, which preserves selections and keeps live regions quiet. */
+/**
+ * Replaces the children of an element unless they are unchanged, which preserves selections and keeps live regions quiet.
+ * @param {Element} element
+ * @param {Child[]} children
+ */
 export function setChildren(element, ...children) {
   const next = [...html('div', {}, children).childNodes];
   if (next.length !== element.childNodes.length || next.some((child, index) => !child.isEqualNode(element.childNodes[index]))) {
@@ -50,11 +62,15 @@ export function setChildren(element, ...children) {
   }
 }
 
+/** @type {WeakMap<Element, Map<string, any>>} */
 const views = new WeakMap();
 
 /**
  * Keeps one child element for each item, matched by name, so that keyboard focus survives updates.
- * `create(item)` returns `{ element, update(item) }`.
+ * @template {{ name: string }} T
+ * @param {Element} parent
+ * @param {T[]} items
+ * @param {(item: T) => { element: Element, update(item: T): void }} create
  */
 export function syncList(parent, items, create) {
   const previous = views.get(parent) ?? new Map();

@@ -6,13 +6,21 @@ import { showResults } from './results.js';
 
 const form = byId('experiment-form');
 const button = byId('run');
-const remedies = [...form.elements.remedy];
+const fault = /** @type {HTMLSelectElement} */ (form.querySelector('select'));
+const remedies = [...form.querySelectorAll('input')];
+
+/** @type {ExperimentView | null} */
 let latest = null;
+
+/** @type {NoticesByFault} */
 let skipsByFault = {};
+
+/** @type {NoticesByFault} */
 let risksByFault = {};
 
 const isActive = () => latest?.state === 'running' || latest?.state === 'canceling';
 
+/** @param {string | null} message */
 function showError(message) {
   setChildren(byId('experiment-error'), message);
   byId('experiment-error').hidden = !message;
@@ -20,19 +28,21 @@ function showError(message) {
 
 function showControls() {
   button.classList.toggle('primary', !isActive());
-  button.setAttribute('aria-disabled', latest?.state === 'canceling');
+  button.setAttribute('aria-disabled', `${latest?.state === 'canceling'}`);
   setChildren(button, isActive() ? [icon('stopped'), 'Cancel experiment'] : [icon('play'), 'Run experiment']);
-  [form.elements.fault, ...remedies].forEach(input => { input.disabled = isActive(); });
+  [fault, ...remedies].forEach(input => { input.disabled = isActive(); });
 }
 
+/** @param {string} id @param {string} attribute @param {string} title @param {Notice[]} topologies */
 function showNotice(id, attribute, title, topologies) {
-  const items = topologies.map(({ name, reason }) => html('li', { [attribute]: name }, html('strong', {}, name), ' ', html('span', {}, reason)));
+  const items = topologies.map(({ name, reason }) =>
+    html('li', { [attribute]: name }, html('strong', {}, name), ' ', html('span', {}, reason)));
   setChildren(byId(id), topologies.length > 0 && [icon('warning'), html('p', {}, title), html('ul', {}, items)]);
 }
 
 function showPreview() {
-  const [skips, risks] = [skipsByFault, risksByFault].map(byFault => byFault[form.elements.fault.value] ?? []);
-  const count = ({ length }) => `${length} ${length === 1 ? 'topology' : 'topologies'}`;
+  const [skips, risks] = [skipsByFault, risksByFault].map(byFault => byFault[fault.value] ?? []);
+  const count = (/** @type {Notice[]} */ { length }) => `${length} ${length === 1 ? 'topology' : 'topologies'}`;
   showNotice('experiment-risks', 'data-risk', `This fault can erase your application's existing data in ${count(risks)}:`, risks);
   showNotice('experiment-skips', 'data-skip', `With this fault, the experiment will skip ${count(skips)}:`, skips);
 }
@@ -40,17 +50,20 @@ function showPreview() {
 /**
  * Shows which topologies the next experiment will skip, and whose data it can erase. Both arguments have lists by fault, and are empty
  * during an experiment.
+ * @param {NoticesByFault} skips
+ * @param {NoticesByFault} risks
  */
 export function showPreviews(skips, risks) {
   [skipsByFault, risksByFault] = [skips, risks];
   showPreview();
 }
 
+/** @param {ExperimentView} experiment */
 export function showExperiment(experiment) {
   const isFirst = latest === null;
   latest = experiment;
   if (isFirst || isActive()) {
-    form.elements.fault.value = experiment.plan.fault;
+    fault.value = experiment.plan.fault;
     remedies.forEach(input => { input.checked = experiment.plan.remedies.includes(input.value); });
   }
   showControls();
@@ -60,12 +73,12 @@ export function showExperiment(experiment) {
 
 form.addEventListener('submit', event => {
   event.preventDefault();
-  const plan = { fault: form.elements.fault.value, remedies: remedies.filter(input => input.checked).map(input => input.value) };
+  const plan = { fault: fault.value, remedies: remedies.filter(input => input.checked).map(input => input.value) };
   showError(null);
   (isActive() ? request('DELETE', 'experiment') : request('POST', 'experiment', plan)).catch(error => showError(error.message));
 });
 
-form.elements.fault.addEventListener('change', showPreview);
+fault.addEventListener('change', showPreview);
 
 // The second click of a double click would cancel the experiment that the first one started.
 button.addEventListener('click', event => event.detail > 1 && event.preventDefault());

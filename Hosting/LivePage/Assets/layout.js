@@ -1,40 +1,51 @@
 // Calculates the positions of nodes and the segments of the slot map. These functions don't touch the page.
 
+/** @typedef {{ row: number, x: number, width: number }} Place */
+
 export const slotCount = 16384;
 
 /**
  * Arranges nodes in three rows: primaries, the nodes that follow them or follow nobody, and sentinels and spares.
- * Returns `{ row, x, width }` for each node name, with `x` and `width` as fractions of the diagram's width.
+ * Returns the place for each node name, with `x` and `width` as fractions of the diagram's width.
+ * @param {NodeView[]} nodes
  */
 export function arrange(nodes) {
   const extras = nodes.filter(node => node.isSentinel || node.condition === 'spare');
   const data = nodes.filter(node => !extras.includes(node));
-  const followersOf = source => data.filter(node => node.link?.source === source.name);
+  const followersOf = (/** @type {NodeView} */ source) => data.filter(node => node.link?.source === source.name);
 
   // A failed primary stays in the top row while nodes still follow it.
   const tops = data.filter(node => node.isPrimary || (!node.link && followersOf(node).length > 0));
 
   // Order the masters of a cluster as in the slot map.
   tops.sort((a, b) => (a.slots?.[0]?.first ?? slotCount) - (b.slots?.[0]?.first ?? slotCount));
+
+  /** @type {{ top?: NodeView, below: NodeView[] }[]} */
   const groups = tops.map(top => ({ top, below: followersOf(top) }));
   const others = data.filter(node => !groups.some(group => group.top === node || group.below.includes(node)));
   groups.push(...others.map(node => ({ below: [node] })));
 
   const columns = groups.reduce((sum, group) => sum + Math.max(1, group.below.length), 0);
-  const places = new Map(extras.map((node, index) => [node.name, { row: 2, x: (index + .5) / extras.length, width: 1 / extras.length }]));
+
+  /** @type {Record<string, Place>} */
+  const places = {};
+  extras.forEach((node, index) => { places[node.name] = { row: 2, x: (index + .5) / extras.length, width: 1 / extras.length }; });
   let column = 0;
   for (const { top, below } of groups) {
     const span = Math.max(1, below.length);
     if (top) {
-      places.set(top.name, { row: 0, x: (column + span / 2) / columns, width: span / columns });
+      places[top.name] = { row: 0, x: (column + span / 2) / columns, width: span / columns };
     }
-    below.forEach((node, index) => places.set(node.name, { row: 1, x: (column + index + .5) / columns, width: 1 / columns }));
+    below.forEach((node, index) => { places[node.name] = { row: 1, x: (column + index + .5) / columns, width: 1 / columns }; });
     column += span;
   }
   return { places, columns: Math.max(columns, extras.length) };
 }
 
-/** Divides the hash slots into ranges, each with the names of the nodes that claim it. A healthy range has exactly one. */
+/**
+ * Divides the hash slots into ranges, each with the names of the nodes that claim it. A healthy range has exactly one.
+ * @param {NodeView[]} nodes
+ */
 export function getSlotSegments(nodes) {
   const claims = nodes.flatMap(node => (node.slots ?? []).map(range => ({ ...range, owner: node.name })));
   const bounds = [...new Set([0, slotCount, ...claims.flatMap(claim => [claim.first, claim.last + 1])])].sort((a, b) => a - b);

@@ -5,6 +5,7 @@ import { showExperiment, showPreviews } from './experiment.js';
 import './theme.js';
 import { createTopology } from './topology.js';
 
+/** @param {string | null} problem */
 function showConnection(problem) {
   const severity = problem ? 'error' : 'success';
   byId('connection').className = `pill ${severity}`;
@@ -31,7 +32,7 @@ followState(message => {
     syncList(byId('topologies'), message.topologies, createTopology);
     showResourceStates(message.topologies);
   }
-  if (message.skips) {
+  if (message.skips && message.risks) {
     showPreviews(message.skips, message.risks);
   }
   if (message.experiment) {

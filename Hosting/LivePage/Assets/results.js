@@ -3,16 +3,23 @@
 import { byId, html, icon, setChildren } from './dom.js';
 import { createScale, drawAxis, drawLegend, drawRun } from './timeline.js';
 
+/** @type {Record<string, string>} */
 const remedyNames = { wait: 'WAIT', minReplicas: 'min-replicas' };
 
 /** The minimum time to show after the start of the fault, so that the axis doesn't rescale while the fault lasts. */
 const minSeconds = 10;
 
+/** @param {string[]} remedies */
 const getColumns = remedies =>
   ['Acknowledged', 'Lost', 'Duplicated', 'Rejected', 'Unknown', 'Downtime', ...remedies.map(remedy => `Lost with ${remedyNames[remedy]}`)];
+
+/** @param {RunView} run @param {string} outcome */
 const count = (run, outcome) => run.writes[outcome]?.length ?? 0;
+
+/** @param {number} number */
 const format = number => number.toLocaleString('en-US');
 
+/** @param {RunView} run */
 function getProgress(run) {
   if (run.state !== 'running') {
     return run.state;
@@ -20,6 +27,7 @@ function getProgress(run) {
   return !run.target ? 'writing' : run.faultEnd == null ? 'fault active' : 'recovering';
 }
 
+/** @param {RunView} run */
 function drawOutcome(run) {
   if (run.badge) {
     return html('span', { class: `pill outcome-pill ${run.badge.severity}` }, icon(run.badge.severity), run.badge.text);
@@ -28,6 +36,7 @@ function drawOutcome(run) {
   return html('span', { class: `pill ${isFailed ? 'warning' : 'neutral'}` }, isFailed && icon('warning'), getProgress(run));
 }
 
+/** @param {ExperimentView} experiment @returns {Headline} */
 function getHeadline({ state, headline }) {
   if (state === 'canceling') {
     return { severity: 'neutral', text: 'Canceling: restoring the topologies and cleaning up…' };
@@ -40,6 +49,7 @@ function getHeadline({ state, headline }) {
   return headline ?? { severity: state === 'completed' ? 'warning' : 'neutral', text: fallback[state] };
 }
 
+/** @param {ExperimentRow[]} rows */
 function drawTimelines(rows) {
   const runs = rows.flatMap(row => row.runs);
   const scale = createScale(runs, byId('axis').clientWidth, minSeconds);
@@ -56,6 +66,7 @@ function drawTimelines(rows) {
     drawRun(run, scale)))));
 }
 
+/** @param {ExperimentRow} row @param {string[]} remedies */
 function drawRow({ name, runs, explanation }, remedies) {
   const [run] = runs;
   const heading = html('th', { scope: 'row' }, name);
@@ -63,7 +74,9 @@ function drawRow({ name, runs, explanation }, remedies) {
     const reason = html('td', { class: 'muted', colspan: 7 + remedies.length }, `Skipped. ${explanation}`);
     return html('tr', { 'data-result': name }, heading, reason);
   }
-  const cell = (text, isBad) => html('td', { class: `number${isBad ? ' bad' : ''}` }, text);
+  const cell = (/** @type {string} */ text, isBad = false) => html('td', { class: `number${isBad ? ' bad' : ''}` }, text);
+
+  /** @param {RunView} one @param {string} outcome */
   const checked = (one, outcome) => (one.state === 'completed' ? cell(format(count(one, outcome)), count(one, outcome) > 0) : cell('–'));
   const cells = [
     cell(format(run.acknowledged)),
@@ -78,6 +91,7 @@ function drawRow({ name, runs, explanation }, remedies) {
   return html('tr', { 'data-result': name }, heading, cells, html('td', { class: 'explanation' }, explanation));
 }
 
+/** @param {ExperimentView} experiment */
 function drawTable({ plan, topologies }) {
   const remedies = Object.keys(remedyNames).filter(remedy => plan.remedies.includes(remedy));
   return html(
@@ -92,6 +106,7 @@ function drawTable({ plan, topologies }) {
     html('tbody', {}, topologies.map(row => drawRow(row, remedies))));
 }
 
+/** @param {ExperimentView} experiment */
 export function showResults(experiment) {
   const { severity, text } = getHeadline(experiment);
   const rows = experiment.topologies.filter(row => row.runs.length > 0);

@@ -8,7 +8,7 @@ const isDark = () => (localStorage.theme ? localStorage.theme === 'dark' : syste
 
 function apply() {
   document.documentElement.dataset.theme = localStorage.theme ?? 'system';
-  button.setAttribute('aria-pressed', isDark());
+  button.setAttribute('aria-pressed', `${isDark()}`);
 }
 
 button.append(icon('theme'));

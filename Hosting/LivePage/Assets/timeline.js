@@ -2,7 +2,12 @@
 
 import { html, svg } from './dom.js';
 
-/** The mark of each outcome. Writes that the client saw succeed are in the upper lane, and failed writes in the lower one. */
+/** @typedef {{ width: number, ticks: number[], toX(seconds: number): number }} Scale */
+
+/**
+ * The mark of each outcome. Writes that the client saw succeed are in the upper lane, and failed writes in the lower one.
+ * @type {Record<string, { lane: number, spacing: number, shape: string, meaning: string, isHighlighted?: boolean }>}
+ */
 const outcomes = {
   acknowledged: { lane: 0, spacing: 4, shape: 'm0-5v10', meaning: 'acknowledged, not read back' },
   stored: { lane: 0, spacing: 4, shape: 'm0-5v10', meaning: 'stored' },
@@ -26,7 +31,13 @@ const minTickDistance = 72;
 /** The shortest time without an acknowledgment that is drawn as downtime. Shorter pauses are normal on a busy machine. */
 const minGapSeconds = 0.5;
 
-/** Returns the mapping from seconds to pixels, and the times of the ticks. The axis extends to at least `minSeconds`. */
+/**
+ * Returns the mapping from seconds to pixels, and the times of the ticks. The axis extends to at least `minSeconds`.
+ * @param {TimelineView[]} runs
+ * @param {number} width
+ * @param {number} minSeconds
+ * @returns {Scale}
+ */
 export function createScale(runs, width, minSeconds) {
   const first = Math.min(-1.5, ...runs.flatMap(run => Object.values(run.writes).map(times => times[0])));
   const last = Math.max(minSeconds, ...runs.map(run => Math.ceil(run.end)));
@@ -37,12 +48,17 @@ export function createScale(runs, width, minSeconds) {
   return { width, ticks, toX: seconds => Math.round(margin + (seconds - first) * perSecond) };
 }
 
-/** Draws the writes of one outcome. Writes that are closer together than the width of a mark share one. */
+/**
+ * Draws the writes of one outcome. Writes that are closer together than the width of a mark share one.
+ * @param {string} name
+ * @param {number[]} times
+ * @param {Scale} scale
+ */
 function drawMarks(name, times, scale) {
   const { lane, spacing, shape, isHighlighted } = outcomes[name];
   const y = laneCenters[lane];
   const xs = [...new Set(times.map(time => Math.round(scale.toX(time) / spacing) * spacing))];
-  const cell = x => `M${x - spacing / 2} ${y - 9}h${spacing}v18h${-spacing}z`;
+  const cell = (/** @type {number} */ x) => `M${x - spacing / 2} ${y - 9}h${spacing}v18h${-spacing}z`;
   return svg(
     'g',
     { class: `outcome ${name}` },
@@ -50,15 +66,23 @@ function drawMarks(name, times, scale) {
     svg('path', { class: 'mark', d: xs.map(x => `M${x} ${y}${shape}`).join('') }));
 }
 
-/** Draws a dotted line wherever no write was acknowledged for a while. */
+/**
+ * Draws a dotted line wherever no write was acknowledged for a while.
+ * @param {TimelineView} run
+ * @param {Scale} scale
+ */
 function drawGaps(run, scale) {
   const times = Object.keys(run.writes).filter(name => outcomes[name].lane === 0).flatMap(name => run.writes[name]).sort((a, b) => a - b);
   const gaps = times.map((time, index) => [time, times[index + 1] ?? run.end]).filter(([from, to]) => to - from >= minGapSeconds);
-  const line = ([from, to]) => `M${scale.toX(from) + 7} ${laneCenters[0]}H${scale.toX(to) - 5}`;
+  const line = (/** @type {number[]} */ [from, to]) => `M${scale.toX(from) + 7} ${laneCenters[0]}H${scale.toX(to) - 5}`;
   return svg('path', { class: 'gap', d: gaps.map(line).join('') });
 }
 
-/** Labels the events for which there is room. Simultaneous events share a label. */
+/**
+ * Labels the events for which there is room. Simultaneous events share a label.
+ * @param {RunEvent[]} events
+ * @param {Scale} scale
+ */
 function drawEvents(events, scale) {
   let usedUntil = 0;
   return [...Map.groupBy(events, event => event.time)].map(([time, group]) => {
@@ -77,6 +101,7 @@ function drawEvents(events, scale) {
   });
 }
 
+/** @param {TimelineView} run @param {Scale} scale */
 export function drawRun(run, scale) {
   const present = Object.keys(outcomes).filter(name => run.writes[name]);
   const summary = [
@@ -95,13 +120,15 @@ export function drawRun(run, scale) {
     present.map(name => drawMarks(name, run.writes[name], scale)));
 }
 
+/** @param {Scale} scale */
 export const drawAxis = scale => svg(
   'svg',
   { class: 'plot', width: scale.width, height: 20, 'aria-hidden': 'true' },
   scale.ticks.map(tick => svg('text', { x: scale.toX(tick), y: 13, 'text-anchor': 'middle' }, tick === 0 ? 'fault starts' : `${tick} s`)));
 
+/** @param {TimelineView[]} runs */
 export function drawLegend(runs) {
-  const sample = (...content) => svg('svg', { width: 14, height: 18, 'aria-hidden': 'true' }, content);
+  const sample = (/** @type {Child} */ content) => svg('svg', { width: 14, height: 18, 'aria-hidden': 'true' }, content);
   return [
     Object.entries(outcomes).filter(([name]) => runs.some(run => run.writes[name])).map(([name, { shape, meaning, isHighlighted }]) => html(
       'li',

@@ -1,0 +1,67 @@
+// The types of the page's scripts. The views mirror the C# records of the same names. Properties that are null in C# are omitted.
+
+type Severity = 'neutral' | 'success' | 'warning' | 'error';
+type Headline = { severity: Severity; text: string };
+type Notice = { name: string; reason: string };
+type NoticesByFault = Record<string, Notice[]>;
+type StateMessage = { topologies?: TopologyView[]; experiment?: ExperimentView; skips?: NoticesByFault; risks?: NoticesByFault };
+
+interface TopologyView {
+  name: string;
+  tagline: string;
+  status: string;
+  severity: Severity;
+  problem?: string;
+  faults: string[];
+  nodes: NodeView[];
+}
+
+interface NodeView {
+  name: string;
+  isSentinel: boolean;
+  condition: 'up' | 'starting' | 'unresponsive' | 'paused' | 'stopped' | 'spare';
+  role?: string;
+  isPrimary: boolean;
+  detail?: string;
+  link?: { source: string; state: 'up' | 'slow' | 'down' | 'cut'; label: string };
+  slots?: { first: number; last: number }[];
+  faults: string[];
+}
+
+interface ExperimentView {
+  plan: { fault: string; remedies: string[] };
+  state: 'running' | 'canceling' | 'canceled' | 'completed';
+  fault: string;
+  headline?: Headline;
+  topologies: ExperimentRow[];
+}
+
+type ExperimentRow = { name: string; runs: RunView[]; explanation?: string };
+type RunEvent = { time: number; description: string };
+type TimelineView = { target?: string; writes: Record<string, number[]>; faultEnd?: number; end: number; events: RunEvent[] };
+
+interface RunView extends TimelineView {
+  remedy: string;
+  state: 'waiting' | 'running' | 'completed' | 'canceled' | 'failed';
+  badge?: Headline;
+  acknowledged: number;
+  downtime: number;
+}
+
+/** A command as PageCommands.cs lists it. */
+interface Command {
+  name: string;
+  displayName: string;
+  description?: string;
+  confirmation?: string;
+  isEnabled: boolean;
+  arguments: { name: string; label: string; type: string; value?: string; required: boolean; options?: { key: string; value: string }[] }[];
+}
+
+type CommandResult = { success: boolean; message?: string; details?: string };
+
+/** The content of an element. Null, undefined and false add nothing. */
+type Child = Node | string | null | undefined | false | Child[];
+
+/** The attributes of an element. A function is an event listener, and an object is the inline style. */
+type Attributes = Record<string, string | number | boolean | undefined | EventListener | Record<string, string | number>>;
