@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Deque.AxeCore.Commons;
 using Microsoft.Playwright;
 
 namespace AppHost.Tests;
@@ -6,9 +7,15 @@ namespace AppHost.Tests;
 /// <summary>Runs the locally installed Chromium in headless mode. Playwright provides the driver and doesn't download a browser.</summary>
 public sealed class Browser : IAsyncDisposable
 {
+    /// <summary>Runs all default axe rules, and describes each element that violates one.</summary>
+    private const string ScanScript = """
+        async () => (await axe.run({ preload: false, resultTypes: ['violations'] })).violations
+          .flatMap(rule => rule.nodes.map(node => `${rule.id} at ${node.target}: ${node.failureSummary}`))
+        """;
+
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
-    private readonly ConcurrentQueue<(string Address, string Error)> _scriptErrors = new();
+    private readonly ConcurrentQueue<(string Address, string Text, bool IsUncaught)> _errors = new();
     private IPage? _page;
 
     private Browser(IPlaywright playwright, IBrowser browser)
@@ -21,7 +28,7 @@ public sealed class Browser : IAsyncDisposable
     private const float TimeoutMilliseconds = 30_000;
 
     /// <summary>Gets the uncaught script errors of the current page.</summary>
-    public IEnumerable<string> ScriptErrors => _scriptErrors.Where(one => one.Address == _page?.Url).Select(one => one.Error);
+    public IEnumerable<string> ScriptErrors => _errors.Where(one => one.IsUncaught && one.Address == _page?.Url).Select(one => one.Text);
 
     public static async Task<Browser> StartAsync()
     {
@@ -46,9 +53,27 @@ public sealed class Browser : IAsyncDisposable
     public async Task<IPage> OpenAsync(Uri address)
     {
         _page ??= await NewPageAsync();
-        _scriptErrors.Clear();
+        _errors.Clear();
         await _page.GotoAsync(address.AbsoluteUri);
         return _page;
+    }
+
+    /// <summary>
+    /// Verifies that the current page has had no script or console errors, and that it passes an accessibility scan in both color schemes.
+    /// </summary>
+    public async Task AssertNoErrorsOrViolationsAsync()
+    {
+        var page = _page ?? throw new InvalidOperationException("No page is open.");
+        var problems = new List<string>();
+        await page.EvaluateAsync(new BundledAxeScriptProvider().GetScript());
+        foreach (var scheme in (ColorScheme[])[ColorScheme.Dark, ColorScheme.Light])
+        {
+            await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = scheme });
+            problems.AddRange((await page.EvaluateAsync<string[]>(ScanScript)).Select(violation => $"{scheme}: {violation}"));
+        }
+
+        problems.AddRange(_errors.Where(one => one.Address == page.Url).Select(one => one.Text));
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 
     public async ValueTask DisposeAsync()
@@ -65,7 +90,14 @@ public sealed class Browser : IAsyncDisposable
             ReducedMotion = ReducedMotion.Reduce,
         });
         page.SetDefaultTimeout(TimeoutMilliseconds);
-        page.PageError += (_, error) => _scriptErrors.Enqueue((page.Url, error));
+        page.PageError += (_, error) => _errors.Enqueue((page.Url, error, IsUncaught: true));
+        page.Console += (_, message) =>
+        {
+            if (message.Type == "error")
+            {
+                _errors.Enqueue((page.Url, $"{message.Text} ({message.Location})", IsUncaught: false));
+            }
+        };
 
         // Clear browser storage so that collapsed rows and selected resources don't carry over to the next test.
         await page.AddInitScriptAsync("sessionStorage.clear(); localStorage.clear();");

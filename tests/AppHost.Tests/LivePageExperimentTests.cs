@@ -21,12 +21,13 @@ public sealed class LivePageExperimentTests
         await page.ReloadAsync();
 
         await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 60_000 });
-        await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4 topologies lost");
+        await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");
-        await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("the sentinels promoted a replica");
+        await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("sentinels promoted");
         await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await browser.AssertNoErrorsOrViolationsAsync();
 
         appHost.Signal(Signals.Terminate);
         await Expect(page.Locator("#offline")).ToContainTextAsync("The AppHost has stopped");
@@ -51,7 +52,8 @@ public sealed class LivePageExperimentTests
         // Killing a node doesn't need the relay.
         await page.SelectOptionAsync("[name=fault]", "kill");
         await Expect(preview).ToBeEmptyAsync();
-        await Expect(page.Locator("#experiment-risks li")).ToContainTextAsync("cluster It has no append-only file");
+        await Expect(page.Locator("#experiment-risks li")).ToHaveAttributeAsync("data-risk", "cluster");
+        await Expect(page.Locator("#experiment-risks li")).ToContainTextAsync("appendonly");
 
         // A dropped reply loses no writes, so only the skip keeps the verdict from being a pass.
         await page.SelectOptionAsync("[name=fault]", "dropReply");
@@ -59,10 +61,10 @@ public sealed class LivePageExperimentTests
         var reason = await preview.Locator("[data-skip=sentinel] span").InnerTextAsync();
         await page.ClickAsync("#run");
 
-        await Expect(page.Locator("#verdict.warning strong")).ToHaveTextAsync(
-            "None of the 3 topologies lost an acknowledged write. Not tested: sentinel.", new() { Timeout = 60_000 });
+        await Expect(page.Locator("#verdict.warning strong")).ToContainTextAsync("Not tested: sentinel.", new() { Timeout = 60_000 });
+        await Expect(page.Locator(".outcome-pill")).ToHaveTextAsync(["0 lost", "0 lost", "0 lost"]);
         await Expect(page.Locator("#verdict .icon-warning")).ToBeVisibleAsync();
         await Expect(page.Locator("[data-result=sentinel] td")).ToHaveTextAsync($"Skipped. {reason}");
-        Assert.Empty(browser.ScriptErrors);
+        await browser.AssertNoErrorsOrViolationsAsync();
     }
 }

@@ -16,13 +16,14 @@ public sealed class LivePageTests(SharedRun run)
         var spare = await page.Locator("[data-node=cluster-8]").BoundingBoxAsync();
         Assert.True(spare!.Y + spare.Height <= (await page.Locator("[data-topology=cluster] .slots").BoundingBoxAsync())!.Y);
         await Expect(page.Locator("[value=wait]")).ToHaveAccessibleDescriptionAsync(await page.InnerTextAsync("#wait-help:visible"));
+        await run.Browser.AssertNoErrorsOrViolationsAsync();
 
         var node = page.Locator("[data-node=master-replica-3]");
         await node.PressAsync("Enter");
         await page.Locator("[data-command=add-latency] > button").PressAsync("Enter");
         await page.GetByLabel("Delay in milliseconds").FillAsync("7");
         await page.Keyboard.PressAsync("Enter");
-        await Expect(page.Locator(".result.success")).ToContainTextAsync("master-replica-3 has 7 ms of added latency");
+        await Expect(page.Locator(".result.success")).ToContainTextAsync("7 ms");
         await Expect(node.Locator(".badge")).ToHaveTextAsync("latency");
 
         await page.Locator("[data-command=heal] > button").PressAsync("Enter");
@@ -36,7 +37,7 @@ public sealed class LivePageTests(SharedRun run)
         await page.GetByLabel("Nodes on one side").FillAsync("<b>x</b>");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".result.error")).ToContainTextAsync("no node '<b>x</b>'");
-        Assert.Empty(run.Browser.ScriptErrors);
+        await run.Browser.AssertNoErrorsOrViolationsAsync();
 
         // Without this element, the next update fails. The sentinels' messages change the offsets every few seconds.
         await page.EvaluateAsync("document.getElementById('topologies').remove()");

@@ -22,5 +22,6 @@ public sealed class NearCachePageTests(SharedRun run)
                 return await page.Locator("tr.local", written).CountAsync() > 0;
             },
             TimeSpan.FromMinutes(1));
+        await run.Browser.AssertNoErrorsOrViolationsAsync();
     }
 }

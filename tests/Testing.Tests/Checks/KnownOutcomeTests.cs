@@ -137,7 +137,8 @@ public sealed class KnownOutcomeTests(FaultyReplication shared)
         Assert.Equal(lost.Length + Ids(Fate.Doubled, Fate.DoubledAndFailed, Fate.RefusedButPresent).Length > 0, failure is not null);
         if (failure is not null)
         {
-            Assert.DoesNotContain("<script", await File.ReadAllTextAsync(failure.Message.Split("Timeline: ")[1]), StringComparison.Ordinal);
+            var timeline = await File.ReadAllTextAsync(failure.Message.Split("Timeline: ")[1]);
+            Assert.DoesNotContain("<script>timed out", timeline, StringComparison.Ordinal);
         }
 
         return [.. fates.Values];

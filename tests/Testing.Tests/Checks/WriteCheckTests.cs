@@ -1,5 +1,7 @@
+using AppHost.Tests;
 using RedisLib;
 using RedisTopologies;
+using static Microsoft.Playwright.Assertions;
 
 namespace Testing.Tests.Checks;
 
@@ -31,7 +33,12 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         var failure = Assert.Throws<FaultCheckException>(report.AssertNoneLostOrDuplicated);
         Assert.StartsWith($"Acknowledged but lost ({report.Lost.Count}): {report.Lost[0]}", failure.Message, StringComparison.Ordinal);
         var path = failure.Message.Split("Timeline: ")[1];
-        Assert.Contains($"Operator demotes {master}", await File.ReadAllTextAsync(path), StringComparison.Ordinal);
+        await using var browser = await Browser.StartAsync();
+        var timeline = await browser.OpenAsync(new Uri(path));
+        await Expect(timeline.Locator("#writes .outcome.lost")).ToBeVisibleAsync();
+        await Expect(timeline.Locator("#writes title")).ToContainTextAsync($"{report.Lost.Count} lost");
+        await Expect(timeline.Locator("td", new() { HasText = $"Operator demotes {master}" })).ToBeVisibleAsync();
+        await browser.AssertNoErrorsOrViolationsAsync();
         File.Delete(path);
         Assert.Equal(report.Stored, (await _list.ReadAsync())!.Where(id => id <= report.Writes[^1].Id).Except(report.Unknown).Order());
         Assert.NotEqual(TimeSpan.Zero, report.LossWindow);
