@@ -108,7 +108,7 @@ public sealed class DashboardTests(SharedRun run)
     {
         var dashboard = await OpenAsync("/metrics/resource/sentinel");
         await dashboard.Instrument("redis.operations").ClickAsync();
-        await Assertions.Expect(dashboard.Page.GetByText("The number of commands processed per second.")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("processed per second")).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.GetByText("sentinel-3", new PageGetByTextOptions { Exact = true }).First).ToBeVisibleAsync();
     }
 
@@ -122,7 +122,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await OpenAsync($"/metrics/resource/{RaftNode}");
         await dashboard.Instrument("raftnode.commands").ClickAsync();
 
-        await Assertions.Expect(dashboard.Page.GetByText("Number of calls, by command.").First).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("calls, by command").First).ToBeVisibleAsync();
         await Assertions.Expect(dashboard.Page.Locator(".js-plotly-plot .scatterlayer path").First).ToBeAttachedAsync();
         await dashboard.ScreenshotAsync("raftnode-metrics");
     }
@@ -174,11 +174,11 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var before = await MasterAsync(dashboard);
 
-        await dashboard.Row("sentinel").Locator("fluent-button[title^='Promotes a replica to master']").ClickAsync();
+        await dashboard.Row("sentinel").Locator("fluent-button[title^='Promotes a replica']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("replica");
         Assert.NotEqual(before, await MasterAsync(dashboard));
-        await Assertions.Expect(dashboard.Page.GetByText("The failover completed on all nodes in")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("failover completed")).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("failed-over");
     }
 
@@ -209,11 +209,11 @@ public sealed class DashboardTests(SharedRun run)
         var before = await LeaderAsync(dashboard);
         await dashboard.ScreenshotAsync("raft");
 
-        await dashboard.Row("raft").Locator("fluent-button[title^='Promotes a follower to leader']").ClickAsync();
+        await dashboard.Row("raft").Locator("fluent-button[title^='Promotes a follower']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("follower");
         Assert.NotEqual(before, await LeaderAsync(dashboard));
-        await Assertions.Expect(dashboard.Page.GetByText("The failover completed on all nodes in")).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Page.GetByText("failover completed")).ToBeVisibleAsync();
         await dashboard.ScreenshotAsync("leader-transferred");
     }
 

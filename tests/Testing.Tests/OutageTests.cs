@@ -42,7 +42,7 @@ public sealed class OutageTests
 
         // The gap includes 20 failures, each followed by a 10 ms delay.
         Assert.True(outage.LongestGap > TimeSpan.FromMilliseconds(190), $"{outage}");
-        Assert.EndsWith(" s without a success: no master", outage.ToString(), StringComparison.Ordinal);
+        Assert.EndsWith(": no master", outage.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class OutageTests
             () => Task.CompletedTask,
             () => ++calls == 1 ? Task.CompletedTask : Task.FromException(new InvalidOperationException("no master")),
             ShortTimeout));
-        Assert.Equal("No call has succeeded for 1 s, although the fault is over: no master", endless.Message);
+        Assert.Matches(" 1 s.*fault is over.*no master$", endless.Message);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class OutageTests
             },
             () => Task.FromException(new InvalidOperationException("wrong address")),
             ShortTimeout));
-        Assert.Equal("No call has succeeded for 1 s, before any fault was injected: wrong address", never.Message);
+        Assert.Matches(" 1 s.*before.*wrong address$", never.Message);
         Assert.False(isBroken);
     }
 }

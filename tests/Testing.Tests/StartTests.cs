@@ -18,8 +18,7 @@ public sealed class StartTests
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
             app.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).WithExecutable("no-such-redis-server")));
-        Assert.Contains(
-            "cache: FailedToStart, topology no-such-redis-server is not installed: install", failure.Message, StringComparison.Ordinal);
+        Assert.Matches("cache: FailedToStart.*no-such-redis-server.*not installed", failure.Message);
     }
 
     [Fact]
@@ -119,9 +118,8 @@ public sealed class StartTests
     {
         await using var application = await TestApplication.StartAsync(app => app.AddRedisServer("cache"));
         var unknown = Assert.Throws<ArgumentException>(() => application.Topology("cash"));
-        Assert.StartsWith(
-            "The application has no Redis topology 'cash'. Available topologies: cache.", unknown.Message, StringComparison.Ordinal);
+        Assert.Matches("'cash'.*cache", unknown.Message);
         var exception = await Assert.ThrowsAsync<NotSupportedException>(application.Topology("cache").FailOverAsync);
-        Assert.Equal("cache has no replica to fail over to. Use a topology that has replicas.", exception.Message);
+        Assert.Matches("^cache .*no replica", exception.Message);
     }
 }

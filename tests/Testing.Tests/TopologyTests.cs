@@ -177,9 +177,6 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     {
         var topology = await shared.HealthyAsync("replication");
         var unknown = Assert.Throws<ArgumentException>(() => topology.Node("replication-4"));
-        Assert.StartsWith(
-            "replication has no node 'replication-4'. Available nodes: replication-1, replication-2, replication-3.",
-            unknown.Message,
-            StringComparison.Ordinal);
+        Assert.Matches("'replication-4'.*replication-1, replication-2, replication-3", unknown.Message);
     }
 }

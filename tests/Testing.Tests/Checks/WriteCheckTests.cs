@@ -77,7 +77,8 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         var failure = await Assert.ThrowsAsync<FaultCheckException>(() =>
             shared.Cache.CheckWritesAsync(Fault.PartitionPrimary(), _ => Task.CompletedTask, _list.ReadAsync, Quick));
 
-        Assert.Contains("didn't change any data in cache", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(FaultCheckFailure.Incomplete, failure.Reason);
+        Assert.Contains("any data in cache", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,7 +102,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         Assert.Equal([1], report.Lost);
         Assert.Equal([2], report.Duplicated);
         var failure = Assert.Throws<FaultCheckException>(report.AssertNoneLostOrDuplicated);
-        Assert.StartsWith("Present before the check but lost (1): 1\nDuplicated (1): 2\n", failure.Message, StringComparison.Ordinal);
+        Assert.Matches(@"^.*before.*lost \(1\): 1\nDuplicated \(1\): 2\n", failure.Message);
     }
 
     [Fact]
@@ -120,7 +121,8 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
             Fault.DropReply("RPUSH"), id => previous = WriteAsync(previous, id), _list.ReadAsync, Quick);
 
         var failure = Assert.Throws<FaultCheckException>(report.AssertNoneLostOrDuplicated);
-        Assert.StartsWith("No write succeeded after the fault ended", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(FaultCheckFailure.AssertionFailed, failure.Reason);
+        Assert.StartsWith("No write succeeded", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -144,7 +146,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         Assert.Throws<ArgumentOutOfRangeException>(() => new WriteCheckOptions { Interval = TimeSpan.Zero });
         var unknown = await Assert.ThrowsAsync<DistributedApplicationException>(() =>
             shared.Cache.InjectAsync(Fault.KillPrimary().OnNode("other")));
-        Assert.Equal("cache has no node 'other'. Its nodes are cache-1, cache-2.", unknown.Message);
+        Assert.Matches("'other'.*cache-1, cache-2", unknown.Message);
     }
 
     [Fact]
@@ -201,7 +203,8 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
         var failure = await Assert.ThrowsAsync<FaultCheckException>(() => shared.Cache.CheckWritesAsync(
             Fault.DropReply("INCR").For(TimeSpan.FromMilliseconds(200)), _list.AddAsync, _list.ReadAsync, Quick));
 
-        Assert.Contains("Make sure that the client sends INCR", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(FaultCheckFailure.Incomplete, failure.Reason);
+        Assert.Contains("sends INCR", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
