@@ -48,7 +48,7 @@ function createNode({ name }) {
       element.className = ['node', node.isPrimary && 'primary', !isUp && 'absent', isFailed && 'failed', node.faults.length && 'faulted']
         .filter(Boolean).join(' ');
       element.title = name;
-      element.setAttribute('aria-label', `${name}: ${describeNode(node)}`);
+      element.setAttribute('aria-description', `${name}: ${describeNode(node)}`);
       Object.assign(element.style, {
         left: percent(x),
         top: `${rows[row].top}px`,
