@@ -174,7 +174,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var before = await MasterAsync(dashboard);
 
-        await dashboard.Row("sentinel").Locator("fluent-button[title^='Promotes a replica']").ClickAsync();
+        await dashboard.Row("sentinel").Locator("fluent-button[title*='replica to master']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("replica");
         Assert.NotEqual(before, await MasterAsync(dashboard));
@@ -209,7 +209,7 @@ public sealed class DashboardTests(SharedRun run)
         var before = await LeaderAsync(dashboard);
         await dashboard.ScreenshotAsync("raft");
 
-        await dashboard.Row("raft").Locator("fluent-button[title^='Promotes a follower']").ClickAsync();
+        await dashboard.Row("raft").Locator("fluent-button[title*='follower to leader']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("follower");
         Assert.NotEqual(before, await LeaderAsync(dashboard));
