@@ -1,13 +1,19 @@
-# Functions that start and stop a temporary Docker engine for the container tests. Sourced by ./test --containers.
+# Functions that start and stop a temporary Docker engine for the container tests. Source this file after prerequisites.sh.
 
 engine_pid=
 engine_directory=
 
-start_container_engine() {
-  has_container_engine && return
-  [ "$(id -u)" -eq 0 ] || fail "--containers requires root to start a Docker engine. Start the engine yourself, or run as root."
+install_container_engine() {
+  [ "$(id -u)" -eq 0 ] || fail 'Starting a Docker engine requires root.'
   install dockerd docker.io
   install iptables iptables
+  install ip iproute2
+}
+
+start_container_engine() { has_container_engine || start_private_engine; }
+
+start_private_engine() {
+  install_container_engine
   engine_directory=$(mktemp -d /tmp/container-engine-XXXXXX)
   # Use a private socket, so that other processes on this machine don't start using the temporary engine.
   export DOCKER_HOST="unix://$engine_directory/socket"
@@ -23,7 +29,9 @@ start_container_engine() {
     engine_pid=
   done
   tail -n 5 "$engine_directory/log" >&2
-  fail "The Docker engine failed to start. See the end of its log above."
+  echo 'The Docker engine failed to start. See the end of its log above.' >&2
+  rm -rf "$engine_directory"
+  return 1
 }
 
 # Waits up to 30 seconds for the engine to respond. It normally starts in 2 to 5 seconds.

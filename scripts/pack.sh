@@ -18,7 +18,8 @@ rm -rf "$build"
 trap 'rm -rf "$build"' EXIT
 
 cd "$repository"
-for project in $(grep --files-with-matches '<IsPackable>true' ./*/*.csproj); do
+for project in ./*/*.csproj; do
+  grep --quiet '<IsPackable>true' "$project" || continue
   printf 'Building %s\n' "$(basename "$project" .csproj)"
   dotnet pack "$project" -c Release -o "$folder" --artifacts-path "$build" "${properties[@]}" --verbosity quiet -nologo
 done

@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
 # Runs the tests of one built project for ./test. The output is printed when the run ends, because projects run in parallel.
 #   scripts/test-project.sh RESULTS_DIRECTORY PROJECT_DIRECTORY [DOTNET_TEST_OPTION...]
-# Writes 'PASSED FAILED' to NAME.counts in the results directory, and the names of the failures to NAME.failures.
+# Writes NAME.log and NAME.trx to the results directory, and adds the results to the report (see report.sh).
 set -uo pipefail
 results=$1 project=$2 name=$(basename "$2")
+
+# Most test code runs only a few times, so profiling and recompiling it costs more time than the optimized code saves.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400
+# Disable thread pool spinning, which takes CPU time away from the servers under test.
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 # Use a private TMPDIR, because some tests count the temporary directories that a run leaves behind.
 TMPDIR=$(mktemp -d)
@@ -22,16 +27,11 @@ fi
 # If no test starts or finishes for this long, the run is treated as hung and is killed. The log lists the tests that were running.
 hang_limit=${HANG_LIMIT:-10min}
 
-dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
+env --unset=TEST_REPORT dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
   "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
   --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" >"$results/$name.log" 2>&1
 status=$?
-printf '\n== %s\n%s\n' "$name" "$(grep -av 'Sequence file will not be generated' "$results/$name.log")"
+printf '\n== %s\n%s\n' "$name" "$(grep -avE 'Sequence file will not be generated|\[SKIP\]$|^  Skipped ' "$results/$name.log")"
 
-scripts/test-report.sh tests "$name" $status "$results/$name.trx" "$results/$name.log" >"$results/$name.failures"
-
-count() { sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$results/$name.trx" 2>/dev/null; }
-passed=$(count passed) failed=$(count failed)
-# Count an aborted run as a failure, even if no test failed.
-[ $status -ne 0 ] && [ "${failed:-0}" -eq 0 ] && failed=1
-printf '%s %s\n' "${passed:-0}" "${failed:-0}" >"$results/$name.counts"
+scripts/test-report.sh tests "$name" $status "$results/$name.trx" "$results/$name.log" >>"${TEST_REPORT:-/dev/null}"
+exit $status

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds the report that ./test prints at the end of a run.
-#   test-report.sh tests PROJECT EXIT_CODE TRX_FILE LOG_FILE   prints the failures of one test project, one per line
-#   test-report.sh build ERROR_LOG                             prints the projects that failed to build, one per line
-#   test-report.sh summary PASSED FAILED                       prints the failures from standard input, and then the totals
+# Builds the report that ./test prints at the end of a run. report.sh describes the format of its lines.
+#   test-report.sh tests PROJECT EXIT_CODE TRX_FILE LOG_FILE   prints the report lines for one test project
+#   test-report.sh build ERROR_LOG                             prints a report line for each project that failed to build
+#   test-report.sh summary                                     summarizes the report on standard input; fails if a test failed or none passed
 set -uo pipefail
 
 # The maximum number of failures that the summary lists.
@@ -16,10 +16,18 @@ failed_tests() {
   [ ! -f "$1" ] || sed -En 's/^ *<UnitTestResult .*testName="([^"]*)".* outcome="(Failed|Error|Timeout|Aborted)".*/\1/p' "$1" | decode_xml | sort
 }
 
+# Prints the reason and the name of each skipped test. The reason is the first message after the result.
+skipped_tests() {
+  [ ! -f "$1" ] || awk '
+    /<UnitTestResult / { name = "" }
+    /<UnitTestResult .* outcome="NotExecuted"/ { name = $0; sub(/.* testName="/, "", name); sub(/".*/, "", name) }
+    name != "" && gsub(/ *<\/?Message>/, "") { print $0 "\t" name; name = "" }' "$1" | decode_xml | sort
+}
+
 # Prints the tests that were running when the test host crashed or was killed, as listed by the blame collector.
 running_tests() { sed -n '/^The tests\{0,1\} running when the crash occurred/,/^$/ { /^The test/d; /./p; }' "$1"; }
 
-report_tests() {
+list_failures() {
   local project=$1 exit_code=$2 log=$4 tests problem test
   tests=$(failed_tests "$3")
   [ -z "$tests" ] || printf '%s\n' "$tests"
@@ -37,18 +45,37 @@ report_tests() {
   running_tests "$log" | while IFS= read -r test; do printf '%s (did not finish)\n' "$test"; done
 }
 
+report_tests() {
+  local passed
+  passed=$(sed -n 's/.*<Counters.* passed="\([0-9]*\)".*/\1/p' "$3" 2>/dev/null)
+  printf 'passed %s\n' "${passed:-0}"
+  skipped_tests "$3" | sed 's/^/skipped /'
+  list_failures "$@" | sed 's/^/failed /'
+}
+
 report_build() {
   local projects
   projects=$(grep -sao '[^/]*\.csproj' "$1" | sort -u)
-  printf '%s\n' "${projects:-aspire.sln}" | sed 's/$/: the build failed/'
+  printf '%s\n' "${projects:-aspire.sln}" | sed 's/.*/failed &: the build failed/'
 }
 
 report_summary() {
   awk -v limit=$max_listed_failures '
-    NR == 1 { print "Failed:" }
-    NR <= limit { print "  " $0 }
-    END { if (NR > limit) print "  ... and " NR - limit " more" }'
-  printf '%s passed, %s failed\n' "$1" "$2"
+    { text = substr($0, length($1) + 2) }
+    $1 == "passed" { passed += $2 }
+    $1 == "failed" && ++failed <= limit { failures = failures "  " text "\n" }
+    $1 == "skipped" {
+      split(text, part, "\t")
+      if (!(part[1] in skipped)) reasons[++count] = part[1]
+      skipped[part[1]] = skipped[part[1]] "  " part[2] "\n"
+    }
+    END {
+      for (i = 1; i <= count; i++) printf "Skipped: %s\n%s", reasons[i], skipped[reasons[i]]
+      if (failed) printf "Failed:\n%s", failures
+      if (failed > limit) print "  ... and " failed - limit " more"
+      printf "%d passed, %d failed\n", passed, failed
+      exit (failed > 0 || passed == 0)
+    }'
 }
 
 case ${1-} in

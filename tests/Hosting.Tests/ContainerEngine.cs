@@ -41,7 +41,7 @@ internal static class ContainerEngine
         new ContainerImage(RaftNodeImage, RaftNodeTag), "build-project-images.sh RaftNode");
 
     public static string? NodeSkipReason { get; } =
-        SkipReason ?? GetSkipReason(new ContainerImage(NodeImage, "local"), "../desktop/check-desktop.sh");
+        SkipReason ?? GetSkipReason(new ContainerImage(NodeImage, "local"), "../desktop/run");
 
     public static IResourceBuilder<T> WithTestImage<T>(this IResourceBuilder<T> topology)
         where T : RedisTopologyResource => topology.WithImage(Image, Tag);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Tidy.Tests;
 
-/// <summary>Tests scripts/test-report.sh, which lists the failures at the end of a <c>./test</c> run.</summary>
+/// <summary>Tests scripts/test-report.sh, which lists the skipped and failed tests at the end of a <c>./test</c> run.</summary>
 public sealed class TestReportTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("test-report-");
@@ -10,15 +10,19 @@ public sealed class TestReportTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    public void Failed_tests_are_listed_with_decoded_names()
+    public void Failed_and_skipped_tests_are_listed_with_decoded_names()
     {
         var results = WriteFile("""
             <UnitTestResult testId="1" testName="A.Passes(text: &quot; outcome=&quot;Failed&quot;)" outcome="Passed" />
             <UnitTestResult testId="2" testName="A.Fails(text: &quot;&lt;it's&gt; &amp; &amp;lt;&quot;)" outcome="Failed">
-            <UnitTestResult testId="3" testName="A.IsSkipped" outcome="NotExecuted" />
+            <UnitTestResult testId="3" testName="A.IsSkipped" outcome="NotExecuted">
+              <Message>No engine</Message>
+            <Counters total="3" passed="1" failed="1" />
             """);
 
-        Assert.Equal(["""A.Fails(text: "<it's> & &lt;")"""], Report(["tests", "A", "1", results, WriteFile("")]));
+        Assert.Equal(
+            ["passed 1", "skipped No engine\tA.IsSkipped", """failed A.Fails(text: "<it's> & &lt;")"""],
+            Report(["tests", "A", "1", results, WriteFile("")]));
     }
 
     [Theory]
@@ -28,24 +32,32 @@ public sealed class TestReportTests : IDisposable
     {
         var log = WriteFile($"{message}\nThe test running when the crash occurred: \nA.Runs\n\nThis test may be the source.\n");
 
-        Assert.Equal([expected, "A.Runs (did not finish)"], Report(["tests", "A", "1", "missing.trx", log]));
+        Assert.Equal(["passed 0", $"failed {expected}", "failed A.Runs (did not finish)"], Report(["tests", "A", "1", "missing.trx", log]));
     }
 
     [Fact]
     public void A_run_that_fails_without_results_lists_the_project() =>
-        Assert.Equal(["A: dotnet test exited with code 1"], Report(["tests", "A", "1", "missing.trx", WriteFile("")]));
+        Assert.Equal(["passed 0", "failed A: dotnet test exited with code 1"], Report(["tests", "A", "1", "missing.trx", WriteFile("")]));
 
     [Fact]
     public void A_failed_build_lists_each_project_once()
     {
         var log = WriteFile("/src/A/X.cs(1,1): error CS1: x [/src/A/A.csproj]\n/src/A/Y.cs(1,1): error CS1: y [/src/A/A.csproj]\n");
 
-        Assert.Equal(["A.csproj: the build failed"], Report(["build", log]));
+        Assert.Equal(["failed A.csproj: the build failed"], Report(["build", log]));
     }
 
     [Fact]
     public void The_summary_of_a_successful_run_has_only_the_totals() =>
-        Assert.Equal(["7 passed, 0 failed"], Report(["summary", "7", "0"]));
+        Assert.Equal(["7 passed, 0 failed"], Report(["summary"], "passed 3\npassed 4"));
+
+    [Fact]
+    public void A_run_without_tests_fails() => Assert.Equal(["0 passed, 0 failed"], Report(["summary"], "passed 0", exitCode: 1));
+
+    [Fact]
+    public void The_summary_groups_skipped_tests_by_reason_before_the_totals() => Assert.Equal(
+        ["Skipped: No engine", "  A", "  C", "Skipped: Slow", "  B", "1 passed, 0 failed"],
+        Report(["summary"], "skipped No engine\tA\nskipped Slow\tB\npassed 1\nskipped No engine\tC"));
 
     [Fact]
     public void The_summary_caps_the_list_and_ends_with_the_totals()
@@ -54,10 +66,10 @@ public sealed class TestReportTests : IDisposable
 
         Assert.Equal(
             ["Failed:", .. failures.Take(50).Select(name => $"  {name}"), "  ... and 3 more", "7 passed, 53 failed"],
-            Report(["summary", "7", "53"], string.Join('\n', failures)));
+            Report(["summary"], $"passed 7\nfailed {string.Join("\nfailed ", failures)}", exitCode: 1));
     }
 
-    private static string[] Report(string[] arguments, string input = "")
+    private static string[] Report(string[] arguments, string input = "", int exitCode = 0)
     {
         var start = new ProcessStartInfo(Path.Combine(Repository.Root, "scripts", "test-report.sh"), arguments)
         {
@@ -71,7 +83,7 @@ public sealed class TestReportTests : IDisposable
         var output = script.StandardOutput.ReadToEnd();
         script.WaitForExit();
 
-        Assert.Equal(0, script.ExitCode);
+        Assert.Equal(exitCode, script.ExitCode);
         return output.TrimEnd('\n').Split('\n');
     }
 

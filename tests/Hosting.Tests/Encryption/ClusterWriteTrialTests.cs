@@ -15,7 +15,7 @@ namespace Hosting.Tests.Encryption;
 /// write.
 /// </summary>
 /// <remarks>
-/// All rounds share one AppHost. <c>tests/suites/cluster/check-writes.sh</c> documents the environment variables and runs many rounds.
+/// All rounds share one AppHost. <c>tests/suites/cluster/run</c> documents the environment variables and runs many rounds.
 /// </remarks>
 [Trait("Duration", "Long")]
 public sealed class ClusterWriteTrialTests(ITestOutputHelper output)

@@ -25,6 +25,7 @@ public sealed class TlsRunTests
         UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
 
     [ContainerFact]
+    [Trait("Needs", "Containers")]
     public Task Containers_support_TLS_and_ACL_users() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
         topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));
 

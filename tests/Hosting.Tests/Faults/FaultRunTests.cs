@@ -24,6 +24,7 @@ public sealed class FaultRunTests
     public Task Every_fault_takes_effect_and_ends_without_TLS() => CheckEveryFaultAsync(tls: false, RedisRuntime.Process);
 
     [ContainerTheory]
+    [Trait("Needs", "Containers")]
     [InlineData(false)]
     [InlineData(true)]
     public Task Every_fault_takes_effect_on_containers(bool tls) => CheckEveryFaultAsync(tls, RedisRuntime.Container);
@@ -37,6 +38,7 @@ public sealed class FaultRunTests
         CheckFailoverAsync(mode, tls, RedisRuntime.Process);
 
     [ContainerTheory]
+    [Trait("Needs", "Containers")]
     [InlineData(RedisMode.Sentinel, true)]
     [InlineData(RedisMode.Cluster, false)]
     [InlineData(RedisMode.Cluster, true)]
@@ -48,6 +50,7 @@ public sealed class FaultRunTests
     public Task A_partition_that_a_process_bypasses_fails() => CheckBypassAsync(RedisRuntime.Process, "127.0.0.1");
 
     [ContainerFact]
+    [Trait("Needs", "Containers")]
     public Task A_partition_that_a_container_bypasses_fails() => CheckBypassAsync(RedisRuntime.Container, "cache-1");
 
     [Fact]

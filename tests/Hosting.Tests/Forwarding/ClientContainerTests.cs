@@ -6,6 +6,7 @@ using TestServers;
 namespace Hosting.Tests.Forwarding;
 
 /// <summary>Tests apps and tools that run in containers and use a topology that announces the loopback address.</summary>
+[Trait("Needs", "Containers")]
 public sealed class ClientContainerTests
 {
     private const int Keys = 10;

@@ -130,6 +130,7 @@ public sealed class DataImportTests : IDisposable
     }
 
     [ContainerTheory]
+    [Trait("Needs", "Containers")]
     [InlineData(RedisRuntime.Container)]
     [InlineData(RedisRuntime.Process)]
     public async Task The_data_in_a_volume_is_imported(RedisRuntime runtime)

@@ -115,6 +115,7 @@ public sealed class RelayRunTests
     }
 
     [ContainerTheory]
+    [Trait("Needs", "Containers")]
     [InlineData(RedisRuntime.Container)]
     [InlineData(RedisRuntime.Process)]
     public async Task An_app_in_a_container_reaches_the_primary(RedisRuntime runtime)

@@ -7,6 +7,7 @@ using KitApplication = RedisTopologies.Testing.TestApplication;
 namespace Hosting.Tests.Running;
 
 /// <summary>Tests topologies that run in containers, with clients both inside and outside the container network.</summary>
+[Trait("Needs", "Containers")]
 public sealed class ContainerRunTests
 {
     [ContainerTheory]

@@ -7,6 +7,7 @@ using TestServers;
 namespace Hosting.Tests.Running;
 
 /// <summary>Tests that containers persist their data across application restarts.</summary>
+[Trait("Needs", "Containers")]
 public sealed class PersistentContainerTests : IDisposable
 {
     private readonly string _path = Path.Combine(Path.GetTempPath(), $"hosting-tests-{Guid.NewGuid():N}");

@@ -59,7 +59,7 @@ has_changed_setting() { compose exec -T "$1" sh -c 'REDISCLI_AUTH=$REDIS_PASSWOR
 # reports 'HOST COMMAND...' LINE: succeeds if a server's reply contains the line. The RaftNode image has no redis-cli.
 reports() {
   local password
-  password=$(sed -n "s/^$(tr a-z A-Z <<<"${1%%-*}")_PASSWORD=//p" "$work/compose/.env")
+  password=$(sed -n "s/^$(tr '[:lower:]' '[:upper:]' <<<"${1%%-*}")_PASSWORD=//p" "$work/compose/.env")
   compose exec -T cluster-1 sh -c "read -r REDISCLI_AUTH; export REDISCLI_AUTH; redis-cli -h $1" <<<"$password" | tr -d '\r' | grep -qx "$2"
 }
 many() { for key in {1..40}; do all "$1" "key$key" || return; done; }

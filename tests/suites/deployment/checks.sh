@@ -85,7 +85,7 @@ await_writes() {
 }
 end_writing() {
   rm "$world/writing"
-  wait $writer
+  wait "$writer"
 }
 
 # Reads the keys from the master. In a cluster, every master is queried for all keys, because following each redirection opens a new

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the sample application on the stand-in laptop as the README describes. Started by check-desktop.sh, through laptop.sh.
+# Runs the sample application on the stand-in laptop as the README describes. Started by the desktop suite, through laptop.sh.
 #   check-sample.sh REPOSITORY EXPERIMENTS
 set -euo pipefail
 repository=$1 experiments=$2 log=/tmp/run.log api=http://127.0.0.1:5180

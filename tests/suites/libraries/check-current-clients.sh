@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks features that current clients enable only for a server that reports a recent version: the newer commands of StackExchange.Redis 3,
 # and the client-side cache of redis-py. Each runs against a standalone RaftNode and against a Raft group whose leader is killed.
-#   tests/suites/libraries/check-current-clients.sh
+#   ./test --suite=libraries current-clients
 # Debian's redis-py is too old. Unless python3 has redis-py 5.1 or later, micromamba installs it from conda-forge.
 set -euo pipefail
 cd "$(dirname "$0")"

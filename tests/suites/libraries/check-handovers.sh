@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Transfers the leadership of a Raft group and shuts down its leader while unmodified clients send 1,000 requests per second. The check
 # fails if any request fails.
-#   tests/suites/libraries/check-handovers.sh                                tests StackExchange.Redis 2 and 3, ioredis and node-redis
-#   tests/suites/libraries/check-handovers.sh python3 python/_handover.py    tests another client; this example requires redis-py 7
+#   ./test --suite=libraries handovers                                tests StackExchange.Redis 2 and 3, ioredis and node-redis
+#   ./test --suite=libraries handovers python3 python/_handover.py    tests another client; this example requires redis-py 7
 set -euo pipefail
 cd "$(dirname "$0")"
 . ../../../scripts/prerequisites.sh

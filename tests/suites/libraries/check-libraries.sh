@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests third-party libraries that store data in Redis, each used as its documentation describes. Each runs against a standalone RaftNode
 # and against a Raft group whose leader is killed during the test. Prints a table of results, followed by 'N passed, N failed'.
-#   tests/suites/libraries/check-libraries.sh [NAME...]      the default is all libraries
+#   ./test --suite=libraries [NAME...]      the default is all libraries
 set -euo pipefail
 cd "$(dirname "$0")"
 . ../../../scripts/prerequisites.sh

@@ -87,6 +87,7 @@ mask_ports() { sed -E 's/(127\.0\.0\.1):[0-9]+/\1:PORT/g'; }
 expect_output() {
   local pattern
   pattern=$(mask_ports <<<"$1")
+  # shellcheck disable=SC2053 # The right side is a pattern.
   [[ $(mask_ports <<<"$output") == ${pattern//.../*} ]] || fail_with_log "expected:"$'\n'"$1"$'\nbut the output was:\n'"$output"
 }
 
@@ -127,8 +128,9 @@ run_block() {
   esac
 }
 
-api_port=$(free_port 20000-24999)
-dashboard_port=$(free_port 25000-29999)
+# Use ports above those of the topologies and of Linux's outgoing connections, because other tests may be running.
+api_port=$(free_port 61000-62999)
+dashboard_port=$(free_port 63000-64999)
 mapfile -t lines < <(sed -e "s|~/redis-tutorial|$tutorial|g" -e "s|localhost:5080|localhost:$api_port|g" \
   -e "s|localhost:15080|localhost:$dashboard_port|g" "$page")
 

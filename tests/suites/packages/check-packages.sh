@@ -51,8 +51,9 @@ end_program() {
 expect() {
   local pattern=$1 answer=
   shift
+  # shellcheck disable=SC2053 # The right side is a pattern.
   until answer=$("$@" 2>/dev/null) && [[ $answer == $pattern ]]; do
-    if [ $SECONDS -ge $deadline ] || ! kill -0 "$program" 2>/dev/null; then
+    if [ $SECONDS -ge "$deadline" ] || ! kill -0 "$program" 2>/dev/null; then
       tail -n 40 "$work/log" >&2
       fail "$name: failed: '$*' returned '$answer' instead of '$pattern'."
     fi

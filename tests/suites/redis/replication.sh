@@ -1,4 +1,4 @@
-# Patches the copy of the Redis test suite in $folder for RaftNode, which replicates without forking. Sourced by run.sh.
+# Patches the copy of the Redis test suite in $folder for RaftNode, which replicates without forking. Sourced by ./run.
 
 # Set NESTING to 'outer' for a test's first server, which is usually the master, and to 'inner' for the others. With --on outer or --on
 # inner, only the matching servers run RaftNode, and the rest run redis-server.
@@ -16,7 +16,7 @@ sed -i -E 's/replicaof (127.0.0.1 1|localhost 9999|localhsot 0)$/replicaof 127.0
 # Run only two of the four combinations of the diskless settings. Together they still cover each value of both settings.
 sed -i -E 's/foreach sdl \{disabled swapdb\}/foreach sdl [expr {$mdl ? "swapdb" : "disabled"}]/' "$folder"/tests/integration/replication*.tcl
 
-# Tag the blocks that slow down or monitor the master's child process, so that run.sh can skip them. They also do that between tests, so
+# Tag the blocks that slow down or monitor the master's child process, so that ./run can skip them. They also do that between tests, so
 # skipping individual tests isn't enough. not-expected.txt lists the affected tests.
 sed -i '423s/repl /repl fork /; 519s/repl /repl fork /; 821s/repl /repl fork /; 1210s/repl /repl fork /' \
   "$folder/tests/integration/replication.tcl"

@@ -8,6 +8,7 @@ using RedisTopologies.Hosting.Topologies.Raft;
 namespace Hosting.Tests.Topologies.Raft;
 
 /// <summary>Tests Raft groups that run in containers built from the RaftNode image.</summary>
+[Trait("Needs", "Containers")]
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]

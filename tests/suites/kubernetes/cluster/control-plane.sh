@@ -57,8 +57,8 @@ END
 run_control() {
   local access=(--kubeconfig "$state/kubeconfig" --leader-elect=false --secure-port 0)
   daemon etcd --data-dir /run/etcd
-  daemon kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address $control --advertise-address $control \
-    --service-cluster-ip-range $net.128.0/20 --authorization-mode RBAC --token-auth-file "$state/tokens.csv" \
+  daemon kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address "$control" --advertise-address "$control" \
+    --service-cluster-ip-range "$net.128.0/20" --authorization-mode RBAC --token-auth-file "$state/tokens.csv" \
     --tls-cert-file "$state/certificate.pem" --tls-private-key-file "$state/key.pem" --kubelet-preferred-address-types InternalIP \
     --service-account-issuer https://kubernetes.default.svc --service-account-key-file "$state/key.pem" \
     --service-account-signing-key-file "$state/key.pem"

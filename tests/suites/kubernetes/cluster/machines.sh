@@ -70,7 +70,7 @@ halt() {
 
 run_init() {
   machine=$1
-  cd "$state/$machine"
+  cd "$state/$machine" || exit 1
   hostname "$machine"
   mount -t tmpfs tmpfs /run
   mount --bind "$state/resolv.conf" /etc/resolv.conf

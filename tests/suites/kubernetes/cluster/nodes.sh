@@ -102,7 +102,7 @@ stop_node() {
   halt "node-$1"
   for other in $(node_numbers); do
     if is_running "node-$other"; then
-      network_of control ip route replace $net.128.0/20 via "$(address_of "$other")"
+      network_of control ip route replace "$net.128.0/20" via "$(address_of "$other")"
       break
     fi
   done

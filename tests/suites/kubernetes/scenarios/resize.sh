@@ -9,6 +9,7 @@ resize() {
   await_writes
 }
 
+# shellcheck disable=SC2046 # Each word of large_counts is an argument.
 run() {
   deploy
   start_writer
