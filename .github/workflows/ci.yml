@@ -32,33 +32,26 @@ jobs:
         with:
           persist-credentials: false
 
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
+      - uses: ./.github/actions/prepare
 
-      # ./test runs the container tests whenever it finds an engine, but building their images requires root.
-      - name: Disable the container engines
-        run: |
-          sudo systemctl stop docker.socket docker.service
-          sudo rm -f /usr/bin/podman /usr/local/bin/podman
-
-      # ./test installs missing tools with sudo and apt. These three need different handling on Ubuntu.
-      - name: Install prerequisites
-        run: |
-          # The package starts a Redis service, but the tests start their own servers.
-          sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends redis-server
-          sudo systemctl stop redis-server
-
-          # Use the runner's Compose plugin instead of Ubuntu's Compose 1 package.
-          printf '#!/bin/sh\nexec docker compose "$@"\n' | sudo tee /usr/local/bin/docker-compose >/dev/null
-          sudo chmod +x /usr/local/bin/docker-compose
-
-          # Ubuntu provides Chromium only as a snap. Fall back to Chrome if the runner has no Chromium.
-          command -v chromium || sudo ln -s /usr/bin/google-chrome /usr/bin/chromium
-
+      # The container tests start their own engine and build their own images, which requires root.
       - name: Build and test
-        run: .ci/run
+        run: sudo --preserve-env env "PATH=$PATH" .ci/run
+
+  # .ci/run includes the main container tests. This job runs all of them, and deploys the sample with Docker Compose.
+  containers:
+    name: Containers
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: ./.github/actions/prepare
+
+      - run: sudo --preserve-env env "PATH=$PATH" ./test --suite=containers
 
   # These jobs run only the tests that don't need redis-server, a shell, POSIX signals, /proc or /dev.
   portable:
