@@ -45,17 +45,33 @@ public sealed partial class StyleTests
     }
 
     [Fact]
-    public void Every_test_project_of_the_solution_is_run_by_the_test_command()
+    public void Every_test_project_is_built_and_found_by_the_test_command()
     {
-        var projects = Repository.Files.Where(file =>
-            file.StartsWith("tests/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal));
-        var command = Repository.Read("test");
+        // ./test builds the solution and runs tests/*Tests. Any other project must be a sample app, support code or part of a suite.
         var solution = Repository.Read("aspire.sln").Replace('\\', '/');
+        var violations =
+            from file in Repository.Files
+            where file.StartsWith("tests/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal)
+            let name = Path.GetFileNameWithoutExtension(file)
+            where name.EndsWith("Tests", StringComparison.Ordinal)
+                ? file != $"tests/{name}/{name}.csproj" || !solution.Contains(file, StringComparison.Ordinal)
+                : file.Split('/')[1] is not ("apps" or "support" or "suites")
+            select file;
 
-        // A project with special package dependencies can be left out of the solution if the test script runs a check script for it.
-        Assert.All(projects, project => Assert.True(
-            solution.Contains(project, StringComparison.Ordinal)
-                || command.Contains($"tests/suites/{project.Split('/')[2]}/", StringComparison.Ordinal), project));
+        Assert.Empty(violations);
+    }
+
+    [Fact]
+    public void Every_suite_has_an_entry_script_and_is_run_by_the_workflow()
+    {
+        var suites = Repository.Files.Where(file => file.StartsWith("tests/suites/", StringComparison.Ordinal))
+            .Select(file => file.Split('/')[2]).Distinct();
+        var scheduled = Repository.Lines(".github/workflows/suites.yml").Where(line => line.Contains("suite: [", StringComparison.Ordinal))
+            .SelectMany(line => line.Split('[', ']')[1].Split(", "));
+
+        Assert.All(suites, suite => Assert.Contains($"tests/suites/{suite}/run", Repository.Files));
+        // .ci/run runs the lint suite.
+        Assert.Equal(suites, scheduled.Append("lint").Order(StringComparer.Ordinal));
     }
 
     [GeneratedRegex(
