@@ -13,6 +13,7 @@ public sealed class RestartTests : IDisposable
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("kept-data-");
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task All_topologies_restore_their_persistent_data_after_a_restart()
     {
         var foldersBefore = ShutdownTests.GetTempDirectories();

@@ -29,6 +29,7 @@ public sealed class ShutdownTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Closing_the_terminal_stops_every_process_and_leaves_no_directories()
     {
         var foldersBefore = GetTempDirectories();

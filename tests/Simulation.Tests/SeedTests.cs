@@ -17,6 +17,7 @@ public sealed class SeedTests
     [Theory]
     [Trait("Duration", "Long")]
     [MemberData(nameof(Batches))]
+    [Trait("Tier", "Nightly")]
     public void All_invariants_hold_for_many_more_seeds(int firstSeed) => RunSeeds(firstSeed);
 
     [Fact]

@@ -56,6 +56,7 @@ public sealed class CrashTests
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public Task A_migration_survives_any_crash(Direction direction, Party party, CrashPoint crashPoint) =>
         SurviveAsync(direction, party, crashPoint);
 

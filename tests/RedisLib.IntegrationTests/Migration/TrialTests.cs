@@ -41,6 +41,7 @@ public sealed class TrialTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_live_migration_to_a_Raft_group_and_back_survives_leader_crashes()
     {
         await using var server = await StartAsync("first", certificates: null);

@@ -54,6 +54,7 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
     });
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task An_app_that_caches_reads_gets_no_verdict() => RunAsync(async (topology, isCounter, random) =>
     {
         await using var app = new CheckedApp(topology, isCounter);

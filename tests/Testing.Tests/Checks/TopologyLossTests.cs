@@ -13,6 +13,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     private const string Key = "{foo}ids";
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Only_Raft_keeps_every_acknowledged_write()
     {
         await using var application = await TestApplication.StartAsync(app =>

@@ -47,6 +47,7 @@ public sealed class DamagedRdbTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public void Without_a_checksum_a_corrupt_file_either_loads_or_throws_RdbException()
     {
         _target.RdbSettings.HasChecksum = false;

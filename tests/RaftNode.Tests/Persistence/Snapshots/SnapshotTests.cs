@@ -51,6 +51,7 @@ public sealed class SnapshotTests
     [InlineData("stream", "XADD stream 1-* {0} {1}", "XDEL stream 1-{0}", "XTRIM stream MAXLEN {0}", "XTRIM stream MINID ~ 1-{0}")]
     [InlineData("list", "RPUSH list {1}", "LSET list 500 {0}", "LPOP list", "RPOP list", "LINSERT list BEFORE {0} {1}", "LTRIM list 1 -2")]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public void A_large_value_grows_shrinks_and_changes_while_it_is_written(string key, string add, params string[] changes)
     {
         var random = new Random(11);

@@ -40,6 +40,7 @@ public sealed class RaftFailoverTests
     [InlineData(Fault.Pause)]
     [InlineData(Fault.Transfer)]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task No_acknowledged_write_is_lost_with_the_default_timeouts(Fault fault)
     {
         await using var group = await RaftGroup.CreateAsync();

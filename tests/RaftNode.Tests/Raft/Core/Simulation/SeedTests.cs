@@ -13,6 +13,7 @@ public sealed class SeedTests
     [Theory]
     [MemberData(nameof(Batches))]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public void Under_random_faults_no_committed_entry_is_lost_and_the_group_recovers(int firstSeed)
     {
         for (var seed = firstSeed; seed < firstSeed + SeedsPerTest; seed++)
