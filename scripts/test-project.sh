@@ -27,9 +27,9 @@ fi
 # If no test starts or finishes for this long, the run is treated as hung and is killed. The log lists the tests that were running.
 hang_limit=${HANG_LIMIT:-10min}
 
-env --unset=TEST_REPORT dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo "${@:3}" --results-directory "$results" \
+env --unset=TEST_REPORT dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo --results-directory "$results" \
   "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
-  --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" >"$results/$name.log" 2>&1
+  --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" "${@:3}" >"$results/$name.log" 2>&1
 status=$?
 printf '\n== %s\n%s\n' "$name" "$(grep -avE 'Sequence file will not be generated|\[SKIP\]$|^  Skipped ' "$results/$name.log")"
 

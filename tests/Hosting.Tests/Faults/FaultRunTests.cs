@@ -42,6 +42,7 @@ public sealed class FaultRunTests
     [InlineData(RedisMode.Sentinel, true)]
     [InlineData(RedisMode.Cluster, false)]
     [InlineData(RedisMode.Cluster, true)]
+    [Trait("Tier", "Nightly")]
     public Task The_peers_of_a_partitioned_container_replace_it(RedisMode mode, bool tls) =>
         CheckFailoverAsync(mode, tls, RedisRuntime.Container);
 
@@ -51,6 +52,7 @@ public sealed class FaultRunTests
 
     [ContainerFact]
     [Trait("Needs", "Containers")]
+    [Trait("Tier", "Nightly")]
     public Task A_partition_that_a_container_bypasses_fails() => CheckBypassAsync(RedisRuntime.Container, "cache-1");
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class ClientContainerTests
             .WithTestImage().WithRuntime(RedisRuntime.Container).WithFaultInjection(hasFaults));
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public Task A_container_follows_the_redirections_of_processes() => CheckRedirectionsAsync(
         builder => builder.AddRedisRaft("cache"),
         (app, cache) => app.WithEnvironment(context =>
@@ -36,6 +37,7 @@ public sealed class ClientContainerTests
         "node=${NODES##*,}; CACHE_HOST=${node%:*}; CACHE_PORT=${node#*:}; ");
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task RedisInsight_can_follow_the_redirections_of_a_cluster()
     {
         const string variables = "export REDISCLI_AUTH=$RI_REDIS_PASSWORD1; CACHE_HOST=$RI_REDIS_HOST1; CACHE_PORT=$RI_REDIS_PORT1";
@@ -48,6 +50,7 @@ public sealed class ClientContainerTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_container_that_uses_no_topology_is_left_alone()
     {
         await using var application = await TestApplication.StartAsync(builder =>
@@ -61,6 +64,7 @@ public sealed class ClientContainerTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_container_keeps_working_after_the_engine_restarts_it_or_removes_the_gateway()
     {
         await using var application = await TestApplication.StartAsync(builder =>
@@ -94,6 +98,7 @@ public sealed class ClientContainerTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_read_only_container_that_is_added_late_reaches_the_primary()
     {
         await using var application = await TestApplication.StartAsync(builder =>
@@ -108,6 +113,7 @@ public sealed class ClientContainerTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task Two_runs_that_share_a_network_use_their_own_containers()
     {
         // A persistent container makes Aspire put all runs of an AppHost on one network.
@@ -139,6 +145,7 @@ public sealed class ClientContainerTests
     [InlineData(RedisMode.Sentinel, false, false)]
     [InlineData(RedisMode.Sentinel, true, true)]
     [InlineData(RedisMode.Cluster, true, false)]
+    [Trait("Tier", "Nightly")]
     public async Task A_Node_client_in_a_container_writes_through_a_failover(RedisMode mode, bool hasFaults, bool tls)
     {
         await using var application = await TestApplication.BeginAsync(builder =>
@@ -173,6 +180,7 @@ public sealed class ClientContainerTests
     [ContainerTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Nightly")]
     public async Task Containers_migrate_to_each_other_and_back(bool isSourcePlain)
     {
         await using var application = await TestApplication.BeginAsync(builder =>

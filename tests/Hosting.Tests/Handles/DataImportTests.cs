@@ -133,6 +133,7 @@ public sealed class DataImportTests : IDisposable
     [Trait("Needs", "Containers")]
     [InlineData(RedisRuntime.Container)]
     [InlineData(RedisRuntime.Process)]
+    [Trait("Tier", "Nightly")]
     public async Task The_data_in_a_volume_is_imported(RedisRuntime runtime)
     {
         var volume = $"import-{Guid.NewGuid():N}";

@@ -33,6 +33,7 @@ public sealed class ContainerRunTests
     [HostAddressContainerTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Nightly")]
     public async Task Any_container_can_use_a_cluster_that_announces_a_host_address(bool hasFaults)
     {
         var address = $"{ContainerEngine.HostAddress}";
@@ -80,6 +81,7 @@ public sealed class ContainerRunTests
     [ContainerTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Nightly")]
     public async Task The_test_kit_kills_or_pauses_a_master_container_and_recovers_it(bool isPaused)
     {
         await using var application = await KitApplication.StartAsync(app =>
@@ -95,6 +97,7 @@ public sealed class ContainerRunTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_recreated_sentinel_monitors_the_master_again()
     {
         await using var application = await StartAsync(RedisMode.Sentinel);
@@ -105,6 +108,7 @@ public sealed class ContainerRunTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_topology_fails_to_start_if_a_fixed_port_is_in_use()
     {
         using var other = new TcpListener(IPAddress.Any, 0);

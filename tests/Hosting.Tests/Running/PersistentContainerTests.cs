@@ -49,6 +49,7 @@ public sealed class PersistentContainerTests : IDisposable
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task Data_in_a_directory_survives_a_restart_without_any_volume()
     {
         var before = await VolumesAsync();
@@ -66,6 +67,7 @@ public sealed class PersistentContainerTests : IDisposable
     [HostAddressContainerTheory]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
+    [Trait("Tier", "Nightly")]
     public async Task Containers_that_announced_a_host_address_keep_their_data_on_loopback(RedisMode mode)
     {
         foreach (var address in (IPAddress[])[ContainerEngine.HostAddress!, IPAddress.Loopback])
@@ -83,6 +85,7 @@ public sealed class PersistentContainerTests : IDisposable
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task Persistent_containers_keep_replicating_without_the_AppHost_and_are_reused()
     {
         Task<TestApplication> StartPersistentAsync() =>
@@ -113,6 +116,7 @@ public sealed class PersistentContainerTests : IDisposable
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task Temporary_volumes_are_removed_when_their_owner_process_exits()
     {
         var name = $"redis-topologies-test-{Guid.NewGuid():N}";

@@ -9,6 +9,7 @@ namespace Hosting.Tests.Topologies.Raft;
 
 /// <summary>Tests Raft groups that run in containers built from the RaftNode image.</summary>
 [Trait("Needs", "Containers")]
+[Trait("Tier", "Nightly")]
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]
