@@ -2,7 +2,7 @@
 # Builds the report that ./test prints at the end of a run. report.sh describes the format of its lines.
 #   test-report.sh tests PROJECT EXIT_CODE TRX_FILE LOG_FILE   prints the report lines for one test project
 #   test-report.sh build ERROR_LOG                             prints a report line for each project that failed to build
-#   test-report.sh summary                                     summarizes the report on standard input; fails if a test failed or none passed
+#   test-report.sh summary                                     summarizes standard input; fails if a test failed or none passed
 set -uo pipefail
 
 # The maximum number of failures that the summary lists.
