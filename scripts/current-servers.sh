@@ -15,10 +15,3 @@ export_server() {
 
 export_server CURRENT_REDIS_SERVER redis-server 8.8
 export_server CURRENT_VALKEY_SERVER valkey-server 9.1
-
-# The container tests use the same version of Redis. tests/suites/containers/build-image.sh builds the image.
-if [ -z "${TEST_REDIS_IMAGE-}" ]; then
-  export TEST_REDIS_IMAGE=redis-topologies-test:7.0
-  [ -z "${CURRENT_REDIS_SERVER-}" ] ||
-    TEST_REDIS_IMAGE=redis-topologies-test:$("$CURRENT_REDIS_SERVER" --version | sed 's/.* v=\([0-9]*\.[0-9]*\).*/\1/')
-fi

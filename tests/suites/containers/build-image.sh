@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a Redis image for the container tests from Debian's and conda-forge's packages, without pulling from a registry.
-#   build-image.sh [NAME]      the default is $TEST_REDIS_IMAGE, which scripts/current-servers.sh sets, or redis-topologies-test:7.0
+#   build-image.sh [NAME]      the default is $TEST_REDIS_IMAGE, which .ci/run sets, or redis-topologies-test:7.0
 #   build-image.sh --archive   builds only the file system of the default image, which doesn't require a container engine
 # The tag 7.0 gets Debian's Redis, and any other tag gets $CURRENT_REDIS_SERVER. The image matches the official one in the ways that the
 # hosting package relies on: redis-server, redis-sentinel and redis-cli are on the PATH, the working directory is /data, and the default

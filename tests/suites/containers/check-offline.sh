@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs container tests of the built Hosting.Tests project on a private Docker engine. .ci/run starts this script in a new network
 # namespace, so that the engine can't change the machine's firewall or reach a registry. Run 'build-image.sh --archive' first.
-#   unshare --net tests/suites/containers/check-offline.sh FILTER
+#   TEST_REDIS_IMAGE=NAME:TAG unshare --net tests/suites/containers/check-offline.sh FILTER
 set -uo pipefail
 cd "$(dirname "$0")/../../.." || exit 1
 . scripts/prerequisites.sh
