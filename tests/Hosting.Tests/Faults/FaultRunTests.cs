@@ -6,7 +6,6 @@ using RedisLib.Connections;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Lifecycle;
 using TestServers;
 
 namespace Hosting.Tests.Faults;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.LivePage;
 using TestServers;
 

@@ -1,10 +1,8 @@
-using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Lifecycle;
 using TestServers;
 
 namespace Hosting.Tests.Topologies.Replication;
