@@ -6,14 +6,11 @@ namespace RedisLib.Connections;
 
 /// <summary>
 /// Maintains the underlying link of a connection. A dedicated thread connects, reads until the link fails, and reconnects with backoff,
-/// while a timer enforces command timeouts.
+/// while the link's timer enforces command timeouts.
 /// </summary>
 internal sealed class LinkManager : IAsyncDisposable
 {
     public const string ClosedByOwner = "the connection was closed by its owner";
-
-    /// <summary>The interval between timeout checks. A timeout can be detected up to this much later than it is due.</summary>
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly NodeConnection _owner;
     private readonly NodeConnectionOptions _options;
@@ -22,7 +19,6 @@ internal sealed class LinkManager : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private ITimer? _timer;
     private NodeLink? _link;
     private Exception? _failure;
     private string? _lastBreakReason;
@@ -58,15 +54,7 @@ internal sealed class LinkManager : IAsyncDisposable
     /// </summary>
     public Task NextChange => Volatile.Read(ref _changed).Task;
 
-    public void Start()
-    {
-        using (ExecutionContext.SuppressFlow())
-        {
-            _timer = _options.TimeProvider.CreateTimer(static state => ((LinkManager)state!).Tick(), this, TickInterval, TickInterval);
-        }
-
-        StartThread(Run);
-    }
+    public void Start() => StartThread(Run);
 
     public ValueTask DisposeAsync() => CloseAsync(ClosedByOwner);
 
@@ -79,7 +67,6 @@ internal sealed class LinkManager : IAsyncDisposable
             Link?.Break(reason);
             await _closing.CancelAsync().ConfigureAwait(false);
             await _stopped.Task.ConfigureAwait(false);
-            await _timer!.DisposeAsync().ConfigureAwait(false);
             _closing.Dispose();
         }
 
@@ -100,7 +87,8 @@ internal sealed class LinkManager : IAsyncDisposable
 
             if (_failures > 0)
             {
-                _ = _closing.Token.WaitHandle.WaitOne(BackOff.GetDelay(_failures, Random.Shared.NextDouble()));
+                var delay = BackOff.GetDelay(_failures, Random.Shared.NextDouble());
+                _ = _closing.Token.WaitHandle.WaitOne(delay < _options.MaxReconnectDelay ? delay : _options.MaxReconnectDelay);
             }
         }
 
@@ -123,7 +111,7 @@ internal sealed class LinkManager : IAsyncDisposable
             var handshake = new Handshake(_options, socket, deadline, _closing.Token);
             handshake.Run();
             _telemetry.SetPeer(socket.Peer);
-            return new NodeLink(_options, handshake);
+            return new NodeLink(_options, handshake, Tick);
         }
         catch (Exception exception)
         {
@@ -220,9 +208,9 @@ internal sealed class LinkManager : IAsyncDisposable
         }
     }
 
-    private void Tick()
+    private void Tick(NodeLink link)
     {
-        if (Link is not { } link || Interlocked.Exchange(ref _isTicking, 1) == 1)
+        if (Interlocked.Exchange(ref _isTicking, 1) == 1)
         {
             return;
         }

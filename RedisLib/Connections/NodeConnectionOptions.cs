@@ -116,6 +116,9 @@ public sealed record NodeConnectionOptions
         ? Encoding.UTF8.GetString(select.Argument(0))
         : "0";
 
+    /// <summary>Gets the upper limit for the backoff delay between connection attempts.</summary>
+    internal TimeSpan MaxReconnectDelay { get; init; } = BackOff.MaxDelay;
+
     /// <summary>Returns the node's endpoint. The result doesn't include the password.</summary>
     public override string ToString() => Endpoint.ToString();
 

@@ -30,12 +30,14 @@ internal sealed class NodeLink : IDisposable
     private readonly PendingQueue _pending;
     private readonly SendBuffer _buffer = new();
     private readonly ReplyPublisher _publisher;
+    private readonly LinkTimer _timer;
     private readonly Lock _lock = new();
     private List<SendBuffer.Segment> _sending = [];
     private int _sendIndex;
     private int _sendOffset;
     private TaskCompletionSource? _spaceAvailable;
     private bool _isSending;
+    private volatile bool _isProcessing;
     private bool _hasReaderExited;
     private bool _hasSubscribed;
     private readonly bool _supportsTracing;
@@ -45,7 +47,7 @@ internal sealed class NodeLink : IDisposable
     private long _lastTransferAt;
     private string? _breakReason;
 
-    public NodeLink(NodeConnectionOptions options, Handshake handshake)
+    public NodeLink(NodeConnectionOptions options, Handshake handshake, Action<NodeLink> tick)
     {
         _options = options;
         _socket = handshake.Socket;
@@ -60,6 +62,8 @@ internal sealed class NodeLink : IDisposable
         _lastTransferAt = _connectedAt;
         Protocol = handshake.Protocol;
         UnavailableCommands = handshake.UnavailableCommands;
+        _timer = new LinkTimer(options.TimeProvider, () => tick(this));
+        _timer.Sleep(options.HeartbeatInterval);
     }
 
     public enum SendOutcome
@@ -110,6 +114,7 @@ internal sealed class NodeLink : IDisposable
             _hasSubscribed |= reply.Subscription is not null;
             reply.IsTraced = trace is not null;
             _pending.Add(reply);
+            _timer.Wake();
             foreach (var command in commands[..^1])
             {
                 _buffer.Add(command.Wire);
@@ -170,7 +175,9 @@ internal sealed class NodeLink : IDisposable
         {
             while (BreakReason is null)
             {
+                _isProcessing = false;
                 var count = _socket.Receive(_received);
+                _isProcessing = true;
                 if (count == 0)
                 {
                     Break("the server closed the connection");
@@ -256,6 +263,15 @@ internal sealed class NodeLink : IDisposable
         {
             _ = TrySend(new PendingReply(_options.Endpoint, now, 1, isBatch: false, throwsErrors: false), [Handshake.Ping]);
         }
+
+        lock (_lock)
+        {
+            // Keep ticking while the reader processes a reply, because a continuation may block it.
+            if (_pending.IsEmpty && !_isProcessing)
+            {
+                _timer.Sleep(_options.HeartbeatInterval - idleTime);
+            }
+        }
     }
 
     /// <summary>Disconnects the link and fails all pending commands. Subsequent calls have no effect.</summary>
@@ -290,6 +306,7 @@ internal sealed class NodeLink : IDisposable
         bool isLast;
         lock (_lock)
         {
+            _timer.Dispose();
             _hasReaderExited = true;
             isLast = !_isSending;
         }

@@ -9,6 +9,9 @@ internal sealed class ManualClock : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
+    /// <summary>Gets the number of times that a timer has fired.</summary>
+    public int Firings { get; private set; }
+
     public override long GetTimestamp() => Volatile.Read(ref _now);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
@@ -52,6 +55,7 @@ internal sealed class ManualClock : TimeProvider
             if (clock.GetTimestamp() >= _due)
             {
                 _due = _period > TimeSpan.Zero ? clock.GetTimestamp() + _period.Ticks : long.MaxValue;
+                clock.Firings++;
                 fire();
             }
         }
