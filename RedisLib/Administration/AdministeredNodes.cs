@@ -32,6 +32,9 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>The maximum delay between connection attempts. Forming and repairing a topology wait for nodes that are starting.</summary>
+    private static readonly TimeSpan MaxReconnectDelay = TimeSpan.FromMilliseconds(200);
+
     /// <summary>
     /// How long a change waits for a running node that missed <see cref="ReplyTimeout"/>. It exceeds the reconnect backoff.
     /// </summary>
@@ -58,6 +61,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
                 ClientName = "administrator",
                 ConnectTimeout = ConnectTimeout,
                 CommandTimeout = commandTimeout,
+                MaxReconnectDelay = MaxReconnectDelay,
                 TopologyName = ModeNames.Of(specification.Mode),
                 Mode = specification.Mode,
             },
@@ -78,15 +82,13 @@ internal sealed class AdministeredNodes : IAsyncDisposable
 
     public IEnumerable<NodeConnection> SentinelConnections => Sentinels.Select(_pool.Get);
 
-    /// <summary>Replaces the list of data nodes and closes connections to nodes that were removed.</summary>
+    /// <summary>Replaces the list of data nodes. Closes the connections to removed nodes, and to other servers that are down.</summary>
     public void Replace(IReadOnlyList<RedisEndpoint> dataNodes)
     {
         ArgumentOutOfRangeException.ThrowIfZero(dataNodes.Count, nameof(dataNodes));
-        if (!dataNodes.SequenceEqual(_dataNodes))
-        {
-            _dataNodes = [.. dataNodes];
-            _pool.CloseAllExcept(dataNodes.Concat(Sentinels).ToHashSet());
-        }
+        var others = _pool.Nodes.Where(node => !node.HasFailed).Select(node => node.Endpoint).Except(_dataNodes);
+        _dataNodes = [.. dataNodes];
+        _pool.CloseAllExcept(dataNodes.Concat(Sentinels).Concat(others).ToHashSet());
     }
 
     /// <summary>Creates separate connections to the nodes, for commands that take long. The caller disposes them.</summary>

@@ -81,6 +81,9 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <summary>Gets the current TCP connection. While the connection is down, the link is either null or broken.</summary>
     internal NodeLink? Link => _linkManager.Link;
 
+    /// <summary>Gets a value indicating whether the last connection attempt failed.</summary>
+    internal bool HasFailed => _linkManager.Failure is not null;
+
     /// <summary>Gets a value indicating whether the last connection attempt failed with an authentication or permission error.</summary>
     internal bool HasAuthFailure => ConnectFailureMessage.IsAuthFailure(_linkManager.Failure);
 

@@ -8,7 +8,8 @@ namespace RedisLib.Modes.Cluster;
 /// <summary>
 /// Creates and reshards a Redis Cluster, and performs manual failovers. The cluster nodes handle automatic failover themselves.
 /// </summary>
-internal sealed class ClusterAdministrator(TopologySpecification initial, AdministeredNodes nodes) : IClusterAdministrator
+internal sealed class ClusterAdministrator(TopologySpecification initial, AdministeredNodes nodes)
+    : IClusterAdministrator, INodeAdministrator
 {
     /// <summary>The time to wait before reissuing CLUSTER FAILOVER. A replica abandons a manual failover after 5 seconds.</summary>
     /// <remarks>
@@ -77,6 +78,8 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         nodes.Logger.FailedOver(ModeNames.Of(RedisMode.Cluster), oldEndpoint, target);
         return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced);
     }
+
+    public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
 
     public void SetDataNodes(IReadOnlyList<TopologyNode> dataNodes)
     {

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
+using RedisLib.Connections;
 
 namespace RedisLib.Modes.MasterReplica;
 
 /// <summary>Sets up a master with replicas and performs manual failovers. This mode has no automatic failover.</summary>
 internal sealed class MasterReplicaAdministrator(TopologySpecification specification, AdministeredNodes nodes)
-    : IReplicationAdministrator, IResizableAdministrator
+    : IReplicationAdministrator, INodeAdministrator
 {
     /// <summary>
     /// The time that the replica has to catch up while the master pauses writes. It is passed as the TIMEOUT option of FAILOVER.
@@ -147,6 +148,8 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         ImmutableInterlocked.Update(ref _replaced, replaced => replaced.Remove(node));
         _replication.MarkSynced(node, master);
     }
+
+    public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
 
     public void SetDataNodes(IReadOnlyList<TopologyNode> dataNodes) => nodes.Replace([.. dataNodes.Select(node => node.Endpoint)]);
 

@@ -8,7 +8,7 @@ namespace RedisLib.Modes.Raft;
 /// themselves.
 /// </summary>
 internal sealed class RaftAdministrator(TopologySpecification specification, AdministeredNodes nodes)
-    : IGroupAdministrator, IResizableAdministrator
+    : IGroupAdministrator, INodeAdministrator
 {
     /// <summary>
     /// How long to wait for an unresponsive node once all other nodes are voters. It is several times longer than reconnecting to a
@@ -66,6 +66,8 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
         nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), leader.Endpoint, target.Endpoint);
         return new FailoverResult(leader.Endpoint, target.Endpoint);
     }
+
+    public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
 
     public void SetDataNodes(IReadOnlyList<TopologyNode> dataNodes) => nodes.Replace([.. dataNodes.Select(node => node.Endpoint)]);
 

@@ -1,12 +1,13 @@
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
+using RedisLib.Connections;
 
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
 /// Sets up a master with replicas and configures sentinels to monitor it. After setup, the sentinels determine which node is the master.
 /// </summary>
-internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes) : IResizableAdministrator
+internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes) : INodeAdministrator
 {
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
@@ -93,6 +94,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, newMaster);
         return new FailoverResult(oldMaster, newMaster);
     }
+
+    public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
 
     public void SetDataNodes(IReadOnlyList<TopologyNode> dataNodes) => nodes.Replace([.. dataNodes.Select(node => node.Endpoint)]);
 
