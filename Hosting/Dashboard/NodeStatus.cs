@@ -120,6 +120,18 @@ internal static partial class NodeStatus
         : faults.IsPartitioned ? PartitionedRole
         : topology.GetRoleText(node);
 
+    /// <summary>
+    /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
+    /// repair and dependent apps can start.
+    /// </summary>
+    public static TopologyDescription AsRetired(
+        TopologyDescription observed) => NodeStatus.GetUnresponsiveNodes(observed).Count > 0 ? observed : observed with
+    {
+        Health = TopologyHealth.Healthy,
+        Problems = [],
+        Nodes = [.. observed.Nodes.Select(node => node with { Problem = null })],
+    };
+
     /// <summary>Replaces node addresses with resource names in error messages.</summary>
     public static TopologyDescription ReplaceAddresses(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         description with

@@ -63,16 +63,16 @@ internal sealed class ExperimentTopology(RunningTopology topology)
     public async Task<bool> WaitUntilHealthyAsync(TimeSpan period, TimeSpan timeout, CancellationToken cancellationToken)
     {
         long? healthySince = null;
+        var description = await Controller.PollAsync(cancellationToken).ConfigureAwait(false);
         for (var start = Time.GetTimestamp(); healthySince is not null || Time.GetElapsedTime(start) < timeout;)
         {
-            var description = await Controller.PollAsync(cancellationToken).ConfigureAwait(false);
             healthySince = description.Health == TopologyHealth.Healthy ? healthySince ?? Time.GetTimestamp() : null;
             if (healthySince is { } since && Time.GetElapsedTime(since) >= period)
             {
                 return true;
             }
 
-            await Task.Delay(PollInterval, Time, cancellationToken).ConfigureAwait(false);
+            description = await Controller.Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
         }
 
         return false;

@@ -229,9 +229,10 @@ internal sealed partial class WriteCheck<T>(
     private async Task ObserveAsync(CancellationToken cancellationToken)
     {
         var roles = new Dictionary<string, NodeRole>(StringComparer.Ordinal);
+        var observed = await topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            foreach (var node in (await topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false)).Nodes)
+            foreach (var node in observed.Nodes)
             {
                 var name = topology.GetName(node);
                 if (roles.TryGetValue(name, out var previous) && previous != node.Role)
@@ -243,7 +244,8 @@ internal sealed partial class WriteCheck<T>(
             }
 
             options.Progress?.Invoke(_recorder.GetSnapshot());
-            await Task.Delay(ExperimentTopology.PollInterval, _time, cancellationToken).ConfigureAwait(false);
+            observed = await topology.Controller.Observer.NextAsync(ExperimentTopology.PollInterval, cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 

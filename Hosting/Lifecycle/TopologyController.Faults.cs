@@ -1,3 +1,4 @@
+using RedisLib.Administration;
 using RedisTopologies.Hosting.Faults;
 
 namespace RedisTopologies.Hosting.Lifecycle;
@@ -47,7 +48,7 @@ internal sealed partial class TopologyController
             node => _configurator.GetAddress(node).Ports.Concat(_configurator.GetDirectAddress(node).Ports).Contains(port))?.Name;
 
         var start = _time.GetTimestamp();
-        for (var observed = Description; observed is not null; observed = await PollAsync(cancellationToken).ConfigureAwait(false))
+        for (var observed = Description; observed is not null; observed = await NextAsync().ConfigureAwait(false))
         {
             var expected = BypassCheck.GetExpectedLinks(observed, FindNode);
             if (BypassCheck.FindMissing(fault, Faults.GetFaults(node: null), expected, _faultRelay!.Links) is not { } missing)
@@ -61,9 +62,9 @@ internal sealed partial class TopologyController
                     $"The fault wasn't injected, because the connection from {missing.From} to {missing.To} doesn't pass through the relay "
                     + "and wouldn't be affected. Restart the nodes to undo any command that changed their addresses, such as REPLICAOF.");
             }
-
-            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
         }
+
+        Task<TopologyDescription> NextAsync() => Observer.NextAsync(PollInterval, cancellationToken);
     }
 
     private async Task ShowFaultsAsync()

@@ -17,8 +17,8 @@ internal sealed partial class TopologyController
     {
         ThrowIfAutomatic();
         var replica = node is null ? (RedisEndpoint?)null : GetDataNodeEndpoint(node);
-        return await WithClientsPausedAsync(watcher => watcher.ForceFailOverAsync(replica, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        return await ChangeMasterAsync<IReplicationAdministrator>(
+            administrator => administrator.ForceFailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -36,7 +36,9 @@ internal sealed partial class TopologyController
                 $"{node} can't synchronize with {GetName(master)} because an injected fault separates them. Run 'heal' first.");
         }
 
-        await Formed.DemoteAsync(endpoint, cancellationToken).ConfigureAwait(false);
+        ThrowIfRetired();
+        await ChangeAsync<IReplicationAdministrator>(
+            administrator => administrator.DemoteAsync(endpoint, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Rejects a planned failover that would only time out because of an injected partition.</summary>
@@ -47,6 +49,14 @@ internal sealed partial class TopologyController
             && PartitionCheck.GetFailoverError(_plan.Resource, faults, observed, GetName) is { } error)
         {
             throw new RedisAdministrationException(error);
+        }
+    }
+
+    private void ThrowIfRetired()
+    {
+        if (_plan.Membership.IsRetired)
+        {
+            throw new RedisAdministrationException($"{_plan.Name} was retired by a migration. Migrate data back to it first.");
         }
     }
 

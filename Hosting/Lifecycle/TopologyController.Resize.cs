@@ -14,23 +14,27 @@ internal sealed partial class TopologyController
     public IReadOnlySet<string> Diverged => _masterTracker.Diverged;
 
     /// <summary>Waits until the topology is formed.</summary>
-    public async Task WaitUntilFormedAsync(CancellationToken cancellationToken)
-    {
-        while (Description is null)
-        {
-            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task WaitUntilFormedAsync(CancellationToken cancellationToken) =>
+        Description is null ? Observer.NextAsync(PollInterval, cancellationToken) : Task.CompletedTask;
 
-    /// <inheritdoc cref="TopologyWatcher.ChangeAsync(Func{IResizableAdministrator, Task}, CancellationToken)"/>
-    public Task ChangeAsync(Func<IResizableAdministrator, Task> change, CancellationToken cancellationToken) =>
+    /// <inheritdoc cref="TopologyWatcher.ChangeAsync"/>
+    public Task ChangeAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
         Formed.ChangeAsync(change, cancellationToken);
 
     /// <summary>Removes a node from the topology, and waits until the change is saved and shown. The node keeps running.</summary>
     /// <exception cref="RedisException">A Raft group needs the node, or the change wasn't committed.</exception>
-    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken) => _plan.Resource.VotesOnMembership
-        ? WithClientsPausedAsync(watcher => watcher.RemoveMemberAsync(node, cancellationToken), cancellationToken)
-        : Formed.RemoveMemberAsync(node, cancellationToken);
+    public Task RemoveMemberAsync(string node, CancellationToken cancellationToken)
+    {
+        return _plan.Resource.VotesOnMembership
+            ? ChangeWithClientsPausedAsync<IGroupAdministrator>(LeaveAsync, cancellationToken)
+            : ChangeAsync<ITopologyAdministrator>(_ => LeaveAsync(group: null), cancellationToken);
+
+        async Task LeaveAsync(IGroupAdministrator? group)
+        {
+            await (group?.RemoveAsync(GetEndpoint(node), cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+            _plan.Membership.Leave(node);
+        }
+    }
 
     /// <summary>Saves the current state and shows it in the dashboard, if the topology is formed.</summary>
     public Task PublishAsync() => Description is null ? Task.CompletedTask : Formed.PublishAsync(CancellationToken.None);

@@ -7,6 +7,7 @@ using RedisLib.Connections;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
 using RedisTopologies.Hosting.Runtime;
@@ -23,11 +24,8 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// </remarks>
 internal sealed partial class TopologyController : IAsyncDisposable
 {
-    /// <summary>The interval at which the latest observation is checked while waiting for a topology state.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>The connect and command timeout for statistics queries and for the relay's checks of the primary.</summary>
-    private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(1);
+    /// <summary>The polling interval while waiting for a topology state.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// The dispatch behavior for the stopped event. It must not block, because a handler may restart the topology, which depends on the
@@ -45,8 +43,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly PrimaryRelay? _relay;
     private readonly FaultRelay? _faultRelay;
-    private ITopologyAdministrator? _administrator;
-    private TopologyWatcher? _watcher;
+    private readonly TopologyWatcher _watcher;
+    private string? _firstMaster;
     private Task _runTask = Task.CompletedTask;
 
     public TopologyController(TopologyPlan plan, AppHostServices services)
@@ -60,17 +58,24 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time) { GetFaults = Faults.GetFaults };
         _masterTracker = new MasterTracker(plan, _logger, _time);
         _configurator = new NodeConfigurator(plan, _logger, _time);
-        if (plan.RelayPort is not null)
+        Observer = new TopologyObserver(() => GetDataNodes(_firstMaster), Record, _time)
         {
-            _relay = new PrimaryRelay(new PrimaryLocator(plan, () => Description, PollAsync, ConnectAsync), _time);
-        }
+            MasterQuery = plan.Resource.LiveProfile.MasterQuery,
+        };
+        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
+        {
+            RepairSuspension = RepairSuspension,
+        };
+        _relay = plan.RelayPort is null ? null : new PrimaryRelay(new PrimaryLocator(plan, Observer), _time);
     }
 
     /// <summary>Gets the gate that each node must pass before it starts.</summary>
     public StartGate StartGate { get; } = new();
 
+    public TopologyObserver Observer { get; }
+
     /// <summary>Gets the most recent observation of the topology, or null if the topology hasn't been formed yet.</summary>
-    public TopologyDescription? Description => Volatile.Read(ref _watcher)?.Description;
+    public TopologyDescription? Description => Observer.Description;
 
     public NodeDescription? GetNodeDescription(string node) =>
         Description is { } description && _dashboard.GetEndpoint(node) is { } endpoint
@@ -78,6 +83,9 @@ internal sealed partial class TopologyController : IAsyncDisposable
                 ?? new NodeDescription(
                     endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The node is unknown to the rest of the topology.")
             : null;
+
+    /// <summary>Returns a node's own latest report, or null if the topology hasn't started.</summary>
+    public NodeSnapshot? GetNodeSnapshot(string node) => _dashboard.GetEndpoint(node) is { } endpoint ? Observer.GetNode(endpoint) : null;
 
     /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>
     public void Start(InitializeResourceEvent initialized, PrimaryEndpoint primary)
@@ -133,8 +141,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
     {
         var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
         await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
-        return await WithClientsPausedAsync(watcher => watcher.FailOverAsync(replica, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        return await ChangeMasterAsync<ITopologyAdministrator>(
+            administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Starts a topology without waiting for its dependencies, as Aspire's start command does for other resources.</summary>
@@ -150,25 +158,28 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     /// <summary>Queries the nodes now, and returns the newest observation.</summary>
     /// <exception cref="RedisUnavailableException">The topology isn't formed yet.</exception>
-    public Task<TopologyDescription> PollAsync(CancellationToken cancellationToken) => Formed.PollAsync(cancellationToken);
+    public Task<TopologyDescription> PollAsync(CancellationToken cancellationToken) =>
+        Description is null ? throw NotFormed() : Observer.PollAsync(cancellationToken);
 
     /// <summary>Waits until an observation of the topology satisfies a condition. Returns false if the timeout elapses first.</summary>
     public async Task<bool> WaitForStateAsync(
         Func<TopologyDescription, bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        // Ignore the current observation, because it may predate the caller's change.
-        var before = Description;
-        for (var start = _time.GetTimestamp();
-            _time.GetElapsedTime(start) < timeout;
-            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false))
+        using var expired = new CancellationTokenSource(timeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
+        try
         {
-            if (Description is { } now && !ReferenceEquals(now, before) && condition(now))
+            // Ignore the current observation, because it may predate the caller's change.
+            while (!condition(await Observer.NextAsync(PollInterval, either.Token).ConfigureAwait(false)))
             {
-                return true;
             }
-        }
 
-        return false;
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     public async Task<NodeConnectionOptions> GetConnectionOptionsAsync(
@@ -218,18 +229,10 @@ internal sealed partial class TopologyController : IAsyncDisposable
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _runTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_relay is not null)
-        {
-            await _relay.DisposeAsync().ConfigureAwait(false);
-        }
-
+        _relay?.Dispose();
         _faultRelay?.Dispose();
-        _watcher?.Dispose();
-        if (_administrator is { } administrator)
-        {
-            await administrator.DisposeAsync().ConfigureAwait(false);
-        }
-
+        _watcher.Dispose();
+        await Observer.DisposeAsync().ConfigureAwait(false);
         TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
         foreach (var directory in Directories)
         {
@@ -241,16 +244,18 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory }.Distinct();
 
-    private TopologyWatcher Formed => Description is not null && _watcher is { } watcher
-        ? watcher
-        : throw new RedisUnavailableException($"{_plan.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
+    private TopologyWatcher Formed => Description is null ? throw NotFormed() : _watcher;
+
+    private RedisUnavailableException NotFormed() =>
+        new($"{_plan.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
 
     private async Task RunAsync(InitializeResourceEvent initialized, PrimaryEndpoint primary, CancellationToken cancellationToken)
     {
         try
         {
             await BeginAsync(initialized, primary, cancellationToken).ConfigureAwait(false);
-            await FormAndWatchAsync(initialized, cancellationToken).ConfigureAwait(false);
+            await FormAsync(cancellationToken).ConfigureAwait(false);
+            await WatchAsync(initialized, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -268,11 +273,18 @@ internal sealed partial class TopologyController : IAsyncDisposable
         return _dashboard.SetStateAsync(KnownResourceStates.FailedToStart, failure.Message);
     }
 
-    private Task<T> WithClientsPausedAsync<T>(Func<TopologyWatcher, Task<T>> change, CancellationToken cancellationToken)
+    private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
+        Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
     {
-        var watcher = Formed;
-        return _relay?.PauseDuringAsync(() => change(watcher), cancellationToken) ?? change(watcher);
+        ThrowIfRetired();
+        FailoverResult? result = null;
+        await ChangeWithClientsPausedAsync<TAdministrator>(
+            async administrator => result = await change(administrator).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        return result!;
     }
+
+    private Task ChangeWithClientsPausedAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
+        _relay?.PauseDuringAsync(() => ChangeAsync(change, cancellationToken), cancellationToken) ?? ChangeAsync(change, cancellationToken);
 
     /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
     /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
@@ -348,59 +360,45 @@ internal sealed partial class TopologyController : IAsyncDisposable
         }
     }
 
-    private async Task FormAndWatchAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    private async Task FormAsync(CancellationToken cancellationToken)
     {
-        var firstMaster = _masterTracker.Master;
+        _firstMaster = _masterTracker.Master;
+        var specification = await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false);
 
         // The administrator gets no logger because connection failures are expected while servers start.
         // Failures that matter are reported in the topology descriptions.
-        var administrator = TopologyAdministrator.Create(await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false));
-        _administrator = administrator;
+        Observer.Start(() => (INodeAdministrator)TopologyAdministrator.Create(specification));
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
-        await new TopologyFormation(_plan, administrator, _dashboard, _services.Notifications, restarts, _logger, _time)
+        await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
-        var statistics = new StatisticsPoller(_plan, ConnectAsync, _time);
-        await using (statistics.ConfigureAwait(false))
-        {
-            var watcher = new TopologyWatcher(
-                _plan, administrator, _dashboard, _masterTracker, () => statistics.Latest, _services.Notifications, _logger, _time)
-            {
-                RepairSuspension = RepairSuspension,
-                GetDataNodes = () => GetDataNodes(firstMaster),
-            };
-            _dashboard.Stopped = stopped => initialized.Eventing
-                .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
-            Volatile.Write(ref _watcher, watcher);
-            await Task.WhenAll(
-                watcher.RunAsync(cancellationToken),
-                statistics.RunAsync(cancellationToken),
-                TopologyMetrics.SendAsync(_plan.Resource, _services, () => statistics.Latest, GetName, _logger, cancellationToken))
-                .ConfigureAwait(false);
-        }
     }
 
-    private async Task<NodeConnection> ConnectAsync(string node, CancellationToken cancellationToken) =>
-        new(await GetConnectionOptionsAsync(node, StatisticsTimeout, cancellationToken).ConfigureAwait(false));
+    private Task WatchAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    {
+        _dashboard.Stopped = stopped => initialized.Eventing
+            .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
+        return Task.WhenAll(
+            _watcher.RunAsync(cancellationToken),
+            TopologyMetrics.SendAsync(_plan.Resource, _services, () => Observer.Statistics, GetName, _logger, cancellationToken));
+    }
 
-    /// <summary>
-    /// Creates a connection by endpoint rather than by name, because the leader of a Raft group can be a server that isn't in the
-    /// application model.
-    /// </summary>
-    private async Task<NodeConnection> ConnectAsync(RedisEndpoint node) =>
-        new(await GetConnectionOptionsAsync(_plan.Members[0].Name, StatisticsTimeout, CancellationToken.None).ConfigureAwait(false) with
-        {
-            Endpoint = node,
-            ConnectTo = _configurator.GetDirectEndpoints().GetValueOrDefault(node, node),
-        });
+    /// <summary>Remembers the master of a new observation, and returns the observation in the terms that users see.</summary>
+    private TopologyDescription Record(TopologyDescription observed)
+    {
+        observed = _plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(observed) : observed;
+        observed = NodeStatus.ReplaceAddresses(observed, _dashboard.Names);
+        _masterTracker.Observe(observed, _dashboard.Names);
+        return _plan.Membership.IsRetired ? NodeStatus.AsRetired(observed) : observed;
+    }
 
     /// <summary>
     /// Returns the master that a starting node should replicate, or null. If the topology is already formed, the nodes are queried first.
     /// </summary>
     private async Task<string?> GetMasterToReplicateAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        if (!_plan.Resource.PersistsRoles && _watcher is { } watcher)
+        if (!_plan.Resource.PersistsRoles && Description is not null)
         {
-            await watcher.PollAsync(cancellationToken).ConfigureAwait(false);
+            await Observer.PollAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return _masterTracker.GetMasterToReplicate(node.Name);

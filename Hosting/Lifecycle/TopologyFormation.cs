@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RedisLib;
-using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Lifecycle;
@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// <summary>Forms a topology from its nodes, retrying indefinitely if nodes are slow to start or exit during formation.</summary>
 internal sealed class TopologyFormation(
     TopologyPlan plan,
-    ITopologyAdministrator administrator,
+    TopologyObserver observer,
     DashboardUpdater dashboard,
     ResourceNotificationService notifications,
     PersistentRestarts restarts,
@@ -77,7 +77,7 @@ internal sealed class TopologyFormation(
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var exited = NodeStates.WaitForAnyExitAsync(notifications, plan, attempt.Token);
-        var forming = administrator.FormAsync(attempt.Token);
+        var forming = observer.Administrator.FormAsync(attempt.Token);
         var isFormed = await Task.WhenAny(forming, exited).ConfigureAwait(false) == forming;
         await attempt.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(forming, exited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,5 +1,5 @@
 using RedisLib;
-using RedisLib.Connections;
+using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Statistics;
 using static RedisTopologies.Hosting.LivePage.Wording;
 
@@ -11,8 +11,6 @@ internal class LiveProfile
 {
     private const int Kibibyte = 1024;
 
-    private static readonly RedisCommand InfoCommand = RedisCommand.Create("INFO", "replication", "persistence");
-
     public static LiveProfile Default { get; } = new();
 
     /// <summary>Gets a phrase that says how the topology replicates and fails over when it has replicas.</summary>
@@ -21,15 +19,16 @@ internal class LiveProfile
     /// <summary>Gets a value indicating whether a primary acknowledges a write before any other node has it.</summary>
     public virtual bool IsAsynchronous => true;
 
-    /// <summary>Queries a node for its own view of its role.</summary>
-    public virtual async Task<NodeReport> ReadAsync(
-        IRedisNodeResource node, NodeConnection connection, Func<RedisEndpoint, string> getName, CancellationToken cancellationToken)
+    /// <inheritdoc cref="TopologyObserver.MasterQuery"/>
+    public virtual RedisCommand? MasterQuery => null;
+
+    /// <summary>Returns a node's own view of its role.</summary>
+    public virtual NodeReport Read(IRedisNodeResource node, NodeSnapshot snapshot, Func<RedisEndpoint, string> getName)
     {
-        var info = ReplyFields.ParseInfo(await connection.ExecuteAsync(InfoCommand, cancellationToken).ConfigureAwait(false));
+        var info = snapshot.Info;
         var statistics = NodeStatistics.Read(info);
-        var isPrimary = info.GetValueOrDefault("role") == "master";
         var roles = node.Topology.RoleNames;
-        return new NodeReport(isPrimary ? roles.Master : roles.Replica, isPrimary, $"offset {Format(statistics.Offset)}")
+        return new NodeReport(snapshot.IsMaster ? roles.Master : roles.Replica, snapshot.IsMaster, $"offset {Format(statistics.Offset)}")
         {
             Follows = statistics.Master is { } master ? getName(master) : null,
             IsLinkUp = info.GetValueOrDefault("master_link_status") == "up",

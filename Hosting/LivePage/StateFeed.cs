@@ -5,10 +5,7 @@ using RedisTopologies.Hosting.Running;
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Streams the state of the application to connected pages, as one JSON object per line.</summary>
-/// <remarks>
-/// All pages share one set of node connections, which exists only while a page is connected. Nothing is queued: a slow page skips to the
-/// latest state.
-/// </remarks>
+/// <remarks>Nothing is queued: a slow page skips to the latest state.</remarks>
 internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeProvider time)
 {
     /// <summary>The maximum number of connected pages. Browsers open six connections to a server, and commands need one.</summary>
@@ -20,8 +17,7 @@ internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeP
     /// <summary>The interval at which an empty line is sent while nothing changes, so that a page can detect a hung AppHost.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _gate = new();
-    private TopologyMonitor[] _monitors = [];
+    private readonly TopologyMonitor[] _monitors = [.. topologies.Select(topology => new TopologyMonitor(topology))];
     private int _streams;
 
     /// <summary>Gets the number of connected pages.</summary>
@@ -30,8 +26,9 @@ internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeP
     /// <summary>Streams the state until the page disconnects. Returns an error if too many pages are connected; otherwise, null.</summary>
     public async Task<ApiResponse?> StreamAsync(HttpContext context, ExperimentSlot experiments, CancellationToken stopping)
     {
-        if (TryJoin() is not { } monitors)
+        if (Interlocked.Increment(ref _streams) > MaxStreams)
         {
+            Interlocked.Decrement(ref _streams);
             return ApiResponse.Error(
                 StatusCodes.Status429TooManyRequests, $"The live page is already open in {MaxStreams} tabs. Close one of them.");
         }
@@ -40,7 +37,7 @@ internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeP
         try
         {
             context.Response.ContentType = "application/x-ndjson";
-            await WriteChangesAsync(context.Response, monitors, experiments, closed.Token).ConfigureAwait(false);
+            await WriteChangesAsync(context.Response, experiments, closed.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (closed.IsCancellationRequested)
         {
@@ -48,20 +45,19 @@ internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeP
         }
         finally
         {
-            await Task.WhenAll(Leave().Select(monitor => monitor.DisposeAsync().AsTask())).ConfigureAwait(false);
+            Interlocked.Decrement(ref _streams);
         }
 
         return null;
     }
 
-    private async Task WriteChangesAsync(
-        HttpResponse response, TopologyMonitor[] monitors, ExperimentSlot experiments, CancellationToken cancellationToken)
+    private async Task WriteChangesAsync(HttpResponse response, ExperimentSlot experiments, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
         var (sent, sentAt) = (Array.Empty<string>(), time.GetTimestamp());
         do
         {
-            var views = await Task.WhenAll(monitors.Select(monitor => monitor.ObserveAsync(cancellationToken))).ConfigureAwait(false);
+            var views = await Task.WhenAll(_monitors.Select(monitor => monitor.ObserveAsync(cancellationToken))).ConfigureAwait(false);
             var skips = experiments.PreviewSkips();
             object[] messages =
             [
@@ -78,29 +74,5 @@ internal sealed class StateFeed(IReadOnlyList<RunningTopology> topologies, TimeP
             }
         }
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
-    }
-
-    private TopologyMonitor[]? TryJoin()
-    {
-        lock (_gate)
-        {
-            if (_streams == MaxStreams)
-            {
-                return null;
-            }
-
-            _monitors = _streams == 0 ? [.. topologies.Select(topology => new TopologyMonitor(topology))] : _monitors;
-            _streams++;
-            return _monitors;
-        }
-    }
-
-    /// <summary>Returns the monitors that are no longer needed.</summary>
-    private TopologyMonitor[] Leave()
-    {
-        lock (_gate)
-        {
-            return --_streams == 0 ? _monitors : [];
-        }
     }
 }

@@ -1,52 +1,54 @@
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Observes one topology for the live page.</summary>
 /// <remarks>
-/// Resource states, health and faults come from the same sources as in the dashboard. Only the roles are queried here, because the
-/// watcher polls too slowly and reports the topology's view of a node rather than the node's own.
+/// Resource states, health and faults come from the same sources as in the dashboard. Roles come from each node's own snapshot, because
+/// the description has the topology's view of a node and waits for the slowest one.
 /// </remarks>
-internal sealed class TopologyMonitor(RunningTopology topology) : IAsyncDisposable
+internal sealed class TopologyMonitor(RunningTopology topology)
 {
     /// <summary>The time to wait for fresh replies. A later reply is used by the next observation, so one node delays no other.</summary>
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMilliseconds(40);
 
-    private readonly NodeProbe[] _probes =
-        [.. topology.Plan.Nodes.Select(node => new NodeProbe(node, topology.Controller, topology.Services.Time))];
-
     public async Task<TopologyView> ObserveAsync(CancellationToken cancellationToken)
     {
-        var running = _probes.Where(probe =>
-            GetSnapshot(probe.Node) is { } node && NodeStates.IsRunning(node.State?.Text) && !NodeCommands.IsPaused(node));
-        await Task.WhenAll(running.Select(probe => probe.RefreshAsync())).WaitAsync(ReplyWait, topology.Services.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var running =
+            from node in topology.Plan.Nodes
+            where GetSnapshot(node) is { } current && NodeStates.IsRunning(current.State?.Text) && !NodeCommands.IsPaused(current)
+            select topology.Controller.GetEndpoint(node.Name);
+        await topology.Controller.Observer.RefreshNodesAsync(running, ReplyWait, cancellationToken).ConfigureAwait(false);
         var snapshot = GetSnapshot(topology.Resource);
         return TopologyView.Create(
             topology.Plan,
             snapshot?.State?.Text,
             snapshot is null ? null : NodeCommands.GetProperty(snapshot, NodeStatus.TopologyProperty),
             topology.Controller.Description,
-            [.. _probes.Select(Observe)],
+            [.. topology.Plan.Nodes.Select(Observe)],
             topology.Controller.Faults.GetFaults(node: null));
     }
 
-    public async ValueTask DisposeAsync() =>
-        await Task.WhenAll(_probes.Select(probe => probe.DisposeAsync().AsTask())).ConfigureAwait(false);
-
-    private NodeObservation Observe(NodeProbe probe)
+    private NodeObservation Observe(IRedisNodeResource node)
     {
-        var snapshot = GetSnapshot(probe.Node);
+        var polled = topology.Controller.GetNodeSnapshot(node.Name);
+        var snapshot = GetSnapshot(node);
         var state = snapshot?.State?.Text;
-        var status = !NodeStates.IsRunning(state) && !topology.Plan.Membership.Includes(probe.Node.Name) ? NodeCondition.Spare
+        var status = !NodeStates.IsRunning(state) && !topology.Plan.Membership.Includes(node.Name) ? NodeCondition.Spare
             : NodeStates.HasExited(state) || state == KnownResourceStates.NotStarted ? NodeCondition.Stopped
             : !NodeStates.IsRunning(state) ? (state == KnownResourceStates.Stopping ? NodeCondition.Stopped : NodeCondition.Starting)
             : NodeCommands.IsPaused(snapshot!) ? NodeCondition.Paused
-            : probe.Condition;
-        return new NodeObservation(probe.Node.Name, probe.Node.IsSentinel, status, status == NodeCondition.Spare ? null : probe.Report)
+            : polled is null or { Response: NodeResponse.NotPolled } ? NodeCondition.Starting
+            : polled.Response == NodeResponse.Replied ? NodeCondition.Up
+            : NodeCondition.Unresponsive;
+        var report = status == NodeCondition.Spare || polled is not { Info.Count: > 0 }
+            ? null
+            : topology.Resource.LiveProfile.Read(node, polled, topology.Controller.GetName);
+        return new NodeObservation(node.Name, node.IsSentinel, status, report)
         {
             IsPartitioned = snapshot is not null && NodeCommands.GetProperty(snapshot, NodeStatus.PartitionedProperty) is not null,
         };

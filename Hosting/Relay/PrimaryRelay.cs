@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Relay;
 /// A TCP proxy that forwards connections to the current primary, for clients that aren't topology-aware. When the primary changes, the
 /// relay closes client connections so that clients reconnect to the new primary.
 /// </summary>
-internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : IAsyncDisposable
+internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : IDisposable
 {
     /// <summary>The interval at which the relay checks which node is the primary while clients are connected.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
@@ -25,6 +25,8 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
     private readonly Dictionary<RelayConnection, RedisEndpoint> _clients = [];
     private readonly SemaphoreSlim _checking = new(1, 1);
     private readonly SemaphoreSlim _pausing = new(1, 1);
+    private readonly SemaphoreSlim _clientArrived = new(0);
+    private volatile TaskCompletionSource _routeChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile RelayRoute _route = new();
     private RelayListener? _listener;
     private long _checksStarted;
@@ -41,6 +43,7 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
         _listener = new RelayListener(port, addresses, client => ServeAsync(client, cancellationToken), time, cancellationToken);
         _listener.Open();
         _ = MonitorAsync(_listener, cancellationToken);
+        _ = RememberPrimaryAsync(_listener, cancellationToken);
     }
 
     /// <summary>Pauses client requests while a planned failover runs.</summary>
@@ -48,16 +51,15 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
     /// The paused requests never reach the old primary, so clients don't receive <c>READONLY</c> or <c>MOVED</c> errors, and a request that
     /// is resent after reconnecting runs only once.
     /// </remarks>
-    public async Task<T> PauseDuringAsync<T>(Func<Task<T>> failover, CancellationToken cancellationToken)
+    public async Task PauseDuringAsync(Func<Task> failover, CancellationToken cancellationToken)
     {
         await _pausing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             await CheckAsync(cancellationToken).ConfigureAwait(false);
             Update(route => route with { IsPaused = true });
-            var result = await failover().ConfigureAwait(false);
+            await failover().ConfigureAwait(false);
             await CheckAsync(cancellationToken).ConfigureAwait(false);
-            return result;
         }
         finally
         {
@@ -66,11 +68,7 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
         }
     }
 
-    public ValueTask DisposeAsync()
-    {
-        _listener?.Dispose();
-        return locator.DisposeAsync();
-    }
+    public void Dispose() => _listener?.Dispose();
 
     private static void Apply(RelayConnection client, RelayAction action)
     {
@@ -93,12 +91,19 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
                 {
                     Apply(client, route.ActionFor(node));
                 }
+
+                Interlocked.Exchange(ref _routeChanged, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             }
         }
     }
 
     private async Task ServeAsync(RelayConnection client, CancellationToken cancellationToken)
     {
+        if (_clientArrived.CurrentCount == 0)
+        {
+            _clientArrived.Release();
+        }
+
         var expected = _route switch
         {
             { Target: null } => locator.LastObserved,
@@ -129,29 +134,34 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
 
     private async Task MonitorAsync(RelayListener listener, CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(CheckInterval, time);
-        while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
+        while (true)
         {
-            if (listener.HasConnections)
+            await _clientArrived.WaitAsync(cancellationToken).ConfigureAwait(false);
+            using var timer = new PeriodicTimer(CheckInterval, time);
+            while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false) && listener.HasConnections)
             {
                 await CheckAsync(cancellationToken).ConfigureAwait(false);
             }
-            else if (locator.LastObserved is { } primary)
-            {
-                // Remember the primary, because it may be too busy to report its role when the next client arrives.
-                Update(route => listener.HasConnections ? route : route.To(primary));
-            }
+        }
+    }
+
+    /// <summary>Follows the primary while no client is connected, because it may be too busy to report its role when one arrives.</summary>
+    private async Task RememberPrimaryAsync(RelayListener listener, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var observed = locator.WaitForObservationAsync(cancellationToken);
+            Update(route => !listener.HasConnections && locator.LastObserved is { } primary ? route.To(primary) : route);
+            await observed.ConfigureAwait(false);
         }
     }
 
     /// <summary>Waits for a primary, and applies the route to the client from then on. Returns null if there is no primary.</summary>
     private async Task<RedisEndpoint?> AssignPrimaryAsync(RelayConnection client, CancellationToken cancellationToken)
     {
-        var start = time.GetTimestamp();
-        while (!_route.AcceptsClients && time.GetElapsedTime(start) < PrimaryTimeout)
-        {
-            await Task.Delay(CheckInterval, time, cancellationToken).ConfigureAwait(false);
-        }
+        await WaitUntilAcceptingAsync(cancellationToken).WaitAsync(PrimaryTimeout, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
 
         // If no node has replaced an unresponsive primary by now, the client waits for that primary under its own timeout.
         if (_route.Target is not { } primary)
@@ -167,6 +177,14 @@ internal sealed class PrimaryRelay(PrimaryLocator locator, TimeProvider time) : 
         }
 
         return primary;
+    }
+
+    private async Task WaitUntilAcceptingAsync(CancellationToken cancellationToken)
+    {
+        for (var changed = _routeChanged; !_route.AcceptsClients; changed = _routeChanged)
+        {
+            await changed.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>

@@ -109,8 +109,8 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         // Removed nodes must not keep running or stay in the other nodes' lists, so these steps can't be canceled.
         await StopNodesAsync().ConfigureAwait(false);
         _membership.ResizeStep = "updating the node lists";
-        await controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None)
-            .ConfigureAwait(false);
+        await controller.ChangeAsync<IResizableAdministrator>(
+            administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None).ConfigureAwait(false);
     }
 
     private async Task StartNodesAsync(CancellationToken cancellationToken)
@@ -140,8 +140,8 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         _expected = null;
         try
         {
-            await controller.ChangeAsync(
-                administrator => ((IClusterAdministrator)administrator).ReshardAsync(shards, leaving, this, cancellationToken),
+            await controller.ChangeAsync<IClusterAdministrator>(
+                administrator => administrator.ReshardAsync(shards, leaving, this, cancellationToken),
                 cancellationToken).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
@@ -174,14 +174,14 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         // A node that persists its role starts without one. Other nodes start as replicas.
         _membership.ResizeStep = $"copying the data to {string.Join(", ", resize.Joining)}";
         await (plan.Resource.PersistsRoles
-            ? controller.ChangeAsync(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
+            ? controller.ChangeAsync<ITopologyAdministrator>(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
             : Task.CompletedTask).ConfigureAwait(false);
         await WaitForNodesAsync(resize.Joining, node => node is { Role: not NodeRole.Unknown, Problem: null }, cancellationToken)
             .ConfigureAwait(false);
 
         // Sentinels can promote a new replica only after they have discovered it.
-        await controller.ChangeAsync(administrator => administrator.RefreshMembershipAsync(cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        await controller.ChangeAsync<IResizableAdministrator>(
+            administrator => administrator.RefreshMembershipAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Fails over each master that is leaving. A Raft group transfers leadership as part of the removal instead.</summary>
@@ -233,8 +233,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
                     $"{waiting} isn't ready after {JoinTimeout.TotalSeconds} s: {controller.GetNodeDescription(waiting)!.Problem}");
             }
 
-            await Task.Delay(PollInterval, _time, cancellationToken).ConfigureAwait(false);
-            await controller.PollAsync(cancellationToken).ConfigureAwait(false);
+            await controller.Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 }

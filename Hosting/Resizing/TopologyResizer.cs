@@ -47,8 +47,8 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
             if (resize is { Shards: { } shards, Joining: [] })
             {
                 RedisEndpoint[] leaving = [.. resize.Leaving.Select(controller.GetEndpoint)];
-                await controller.ChangeAsync(
-                    administrator => ((IClusterAdministrator)administrator).ValidateReshardAsync(shards, leaving, cancellationToken),
+                await controller.ChangeAsync<IClusterAdministrator>(
+                    administrator => administrator.ValidateReshardAsync(shards, leaving, cancellationToken),
                     cancellationToken).ConfigureAwait(false);
             }
 

@@ -11,9 +11,6 @@ namespace RedisTopologies.Hosting.Statistics;
 /// <param name="Master">The endpoint of the node's master, or null if the node isn't a replica.</param>
 internal sealed record NodeStatistics(long Keys, long Memory, long Operations, long Offset, RedisEndpoint? Master)
 {
-    /// <summary>Gets the <c>INFO</c> command that requests only the sections needed for these statistics.</summary>
-    public static RedisCommand InfoCommand { get; } = RedisCommand.Create("INFO", "clients", "memory", "stats", "replication", "keyspace");
-
     /// <summary>Gets the number of connections that have <c>CLIENT TRACKING</c> enabled.</summary>
     public long CachingClients { get; init; }
 

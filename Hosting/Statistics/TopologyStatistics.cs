@@ -21,7 +21,7 @@ internal sealed class TopologyStatistics(IReadOnlyDictionary<RedisEndpoint, Node
 
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB"];
 
-    /// <summary>Gets an empty snapshot, which is used before the first poll and after a failed poll.</summary>
+    /// <summary>Gets an empty snapshot, which is used before the first poll.</summary>
     public static TopologyStatistics None { get; } = new(new Dictionary<RedisEndpoint, NodeStatistics>());
 
     public IReadOnlyDictionary<RedisEndpoint, NodeStatistics> Nodes { get; } = nodes;

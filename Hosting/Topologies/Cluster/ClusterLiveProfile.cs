@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisLib.Connections;
 using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Observation;
 using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
@@ -11,17 +11,18 @@ internal sealed class ClusterLiveProfile : LiveProfile
 {
     public override string Tagline => "Sharded, asynchronous, automatic failover";
 
-    public override async Task<NodeReport> ReadAsync(
-        IRedisNodeResource node, NodeConnection connection, Func<RedisEndpoint, string> getName, CancellationToken cancellationToken)
+    public override RedisCommand MasterQuery => ClusterNodesReply.Command;
+
+    public override NodeReport Read(IRedisNodeResource node, NodeSnapshot snapshot, Func<RedisEndpoint, string> getName)
     {
-        var report = await base.ReadAsync(node, connection, getName, cancellationToken).ConfigureAwait(false);
+        var report = base.Read(node, snapshot, getName);
         if (!report.IsPrimary)
         {
             return report with { Slots = [] };
         }
 
-        var reply = await connection.ExecuteAsync(ClusterNodesReply.Command, cancellationToken).ConfigureAwait(false);
-        var slots = ClusterNodesReply.Parse(reply.AsString(), connection.Endpoint).First(one => one.Flags.Contains("myself")).Slots;
+        var slots = ClusterNodesReply.Parse(snapshot.MasterReply.AsString(), snapshot.Endpoint)
+            .First(one => one.Flags.Contains("myself")).Slots;
         return report with { Slots = slots, Detail = $"{Format(slots.Sum(range => range.Count))} slots" };
     }
 

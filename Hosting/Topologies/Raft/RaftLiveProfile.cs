@@ -1,9 +1,8 @@
 using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
-using RedisLib.Connections;
 using RedisTopologies.Hosting.LivePage;
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Observation;
 using static RedisTopologies.Hosting.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
@@ -15,10 +14,9 @@ internal sealed class RaftLiveProfile : LiveProfile
 
     public override bool IsAsynchronous => false;
 
-    public override async Task<NodeReport> ReadAsync(
-        IRedisNodeResource node, NodeConnection connection, Func<RedisEndpoint, string> getName, CancellationToken cancellationToken)
+    public override NodeReport Read(IRedisNodeResource node, NodeSnapshot snapshot, Func<RedisEndpoint, string> getName)
     {
-        var info = ReplyFields.ParseInfo(await connection.ExecuteAsync(RaftPeers.InfoCommand, cancellationToken).ConfigureAwait(false));
+        var info = snapshot.Info;
         long GetNumber(string field) =>
             long.TryParse(info.GetValueOrDefault(field), CultureInfo.InvariantCulture, out var value) ? value : 0;
 

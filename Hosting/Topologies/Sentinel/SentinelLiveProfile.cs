@@ -1,7 +1,6 @@
 using RedisLib;
-using RedisLib.Connections;
 using RedisTopologies.Hosting.LivePage;
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Observation;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
@@ -10,23 +9,22 @@ internal sealed class SentinelLiveProfile : LiveProfile
 {
     public override string Tagline => "Asynchronous replication, failover by sentinels";
 
-    public override async Task<NodeReport> ReadAsync(
-        IRedisNodeResource node, NodeConnection connection, Func<RedisEndpoint, string> getName, CancellationToken cancellationToken)
+    public override NodeReport Read(IRedisNodeResource node, NodeSnapshot snapshot, Func<RedisEndpoint, string> getName)
     {
         if (!node.IsSentinel)
         {
-            return await base.ReadAsync(node, connection, getName, cancellationToken).ConfigureAwait(false);
+            return base.Read(node, snapshot, getName);
         }
 
-        var reply = await connection.ExecuteAsync(RedisCommand.Create("SENTINEL", "MASTERS"), cancellationToken).ConfigureAwait(false);
-        if (reply.AsArray() is not [var first, ..])
+        // The field looks like this: name=cache,status=ok,address=127.0.0.1:6379,slaves=2,sentinels=3
+        var fields = snapshot.Info.GetValueOrDefault("master0", "").Split(',', '=');
+        if (fields is not ["name", _, "status", var status, "address", var address, ..])
         {
             return new NodeReport("sentinel", IsPrimary: false, "no master");
         }
 
-        var master = ReplyFields.ParseMap(first);
-        var name = master.GetNodeName("ip", "port", getName);
-        var isDown = master.GetValueOrDefault("flags", "").Contains("_down", StringComparison.Ordinal);
+        var name = RedisEndpoint.TryParse(address, out var master) ? getName(master) : address;
+        var isDown = status != "ok";
         var detail = isDown ? $"{name} down" : $"sees {name}";
         return new NodeReport("sentinel", IsPrimary: false, detail) { Follows = name, IsLinkUp = !isDown };
     }

@@ -80,18 +80,21 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
     }
 
     [Fact]
-    public async Task Streams_are_limited_and_nodes_are_queried_only_while_one_is_open()
+    public async Task Streams_are_limited_and_share_the_only_connection_to_each_node()
     {
-        async Task<bool> IsQueriedAsync() => (await shared.Application.RunAsync("cache-2", "CLIENT", "LIST")).AsString()
-            .Contains($"name={NodeProbe.ClientName}", StringComparison.Ordinal);
-
-        await Eventually.Is(async () => !await IsQueriedAsync());
-        var streams = await Task.WhenAll(Enumerable.Range(0, StateFeed.MaxStreams + 1).Select(_ => Page.GetAsync("/api/state")));
+        HttpResponseMessage[] streams = [];
+        await Eventually.Is(async () =>
+        {
+            // The server may still be closing the streams of an earlier test or attempt.
+            Array.ForEach(streams, stream => stream.Dispose());
+            streams = await Task.WhenAll(Enumerable.Range(0, StateFeed.MaxStreams + 1).Select(_ => Page.GetAsync("/api/state")));
+            return streams.Count(stream => stream.IsSuccessStatusCode) == StateFeed.MaxStreams;
+        });
 
         Assert.Equal(HttpStatusCode.TooManyRequests, Assert.Single(streams, stream => !stream.IsSuccessStatusCode).StatusCode);
-        await Eventually.Is(IsQueriedAsync);
+        await Eventually.Is(async () => (await shared.Application.RunAsync("cache-2", "CLIENT", "LIST", "TYPE", "normal")).AsString()
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Count(one => !one.Contains("cmd=client", StringComparison.Ordinal)) == 1);
         Array.ForEach(streams, stream => stream.Dispose());
-        await Eventually.Is(async () => !await IsQueriedAsync());
     }
 
     [Fact]

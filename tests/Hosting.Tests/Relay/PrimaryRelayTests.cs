@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Hosting.Tests.Observation;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Relay;
@@ -23,8 +24,9 @@ public sealed class PrimaryRelayTests
         var up = down with { Masters = [primary] };
         var (observation, checks, port) = (Task.FromResult(up), 0, FreePorts.Take(1)[0]);
         var topology = TestApplication.NewBuilder().AddRedisReplication("cache").Resource;
-        await using var relay = new PrimaryRelay(
-            new PrimaryLocator(topology.CreatePlan(), () => down, ObserveAsync, _ => throw new NotSupportedException()), new NoTimers());
+        await using var observer = new FakeAdministrator(ObserveAsync).CreateObserver(TimeProvider.System);
+        await observer.PollAsync(timeout.Token);
+        using var relay = new PrimaryRelay(new PrimaryLocator(topology.CreatePlan(), observer), new NoTimers());
         relay.Start(port, containerAddress: null, timeout.Token);
         await CheckAsync();
         observation = Task.FromResult(down);
@@ -42,9 +44,9 @@ public sealed class PrimaryRelayTests
         await accepted.ReceiveAsync(request, timeout.Token);
         Assert.Equal(2, request[0]);
 
-        Task CheckAsync() => relay.PauseDuringAsync(() => Task.FromResult(0), timeout.Token);
+        Task CheckAsync() => relay.PauseDuringAsync(() => Task.CompletedTask, timeout.Token);
 
-        Task<TopologyDescription> ObserveAsync(CancellationToken cancellationToken)
+        Task<TopologyDescription> ObserveAsync()
         {
             Interlocked.Increment(ref checks);
             return observation;
