@@ -3,9 +3,21 @@ using RedisLib.Administration;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary><content>Contains the operations with which an operator replaces an isolated master.</content></summary>
+/// <summary><content>Contains the operations with which an operator replaces a master.</content></summary>
 internal sealed partial class TopologyController
 {
+    /// <summary>Performs a failover and waits until the new roles are in effect and shown in the dashboard.</summary>
+    /// <param name="node">The name of the node to promote, or null to select one automatically.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
+    /// <exception cref="RedisException">The failover failed.</exception>
+    public async Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
+    {
+        var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
+        await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
+        return await ChangeMasterAsync<ITopologyAdministrator>(
+            administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Promotes a replica without the cooperation of the master, which can be partitioned, paused or stopped. A master that is still
     /// running remains a second master until <see cref="DemoteAsync"/> is called.
@@ -40,6 +52,19 @@ internal sealed partial class TopologyController
         await ChangeAsync<IReplicationAdministrator>(
             administrator => administrator.DemoteAsync(endpoint, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
+
+    private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
+        Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
+    {
+        ThrowIfRetired();
+        FailoverResult? result = null;
+        await ChangeWithClientsPausedAsync<TAdministrator>(
+            async administrator => result = await change(administrator).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        return result!;
+    }
+
+    private Task ChangeWithClientsPausedAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
+        _relay?.PauseDuringAsync(() => ChangeAsync(change, cancellationToken), cancellationToken) ?? ChangeAsync(change, cancellationToken);
 
     /// <summary>Rejects a planned failover that would only time out because of an injected partition.</summary>
     private async Task ThrowIfPartitionedAsync(CancellationToken cancellationToken)

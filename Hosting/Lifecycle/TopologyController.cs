@@ -3,10 +3,8 @@ using Aspire.Hosting.Eventing;
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
-using RedisLib.Connections;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
@@ -77,16 +75,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
     /// <summary>Gets the most recent observation of the topology, or null if the topology hasn't been formed yet.</summary>
     public TopologyDescription? Description => Observer.Description;
 
-    public NodeDescription? GetNodeDescription(string node) =>
-        Description is { } description && _dashboard.GetEndpoint(node) is { } endpoint
-            ? description.Nodes.FirstOrDefault(one => one.Endpoint == endpoint)
-                ?? new NodeDescription(
-                    endpoint, NodeRole.Unknown, MasterEndpoint: null, Slots: [], "The node is unknown to the rest of the topology.")
-            : null;
-
-    /// <summary>Returns a node's own latest report, or null if the topology hasn't started.</summary>
-    public NodeSnapshot? GetNodeSnapshot(string node) => _dashboard.GetEndpoint(node) is { } endpoint ? Observer.GetNode(endpoint) : null;
-
     /// <summary>Starts managing the topology in the background until the application stops or this instance is disposed.</summary>
     public void Start(InitializeResourceEvent initialized, PrimaryEndpoint primary)
     {
@@ -102,128 +90,12 @@ internal sealed partial class TopologyController : IAsyncDisposable
             CancellationToken.None);
     }
 
-    /// <summary>Creates the directories and configuration files of a process node. Called each time the node is about to start.</summary>
-    public async Task PrepareProcessAsync(IRedisNodeResource node, CancellationToken cancellationToken)
-    {
-        _plan.Membership.Join(node.Name);
-        foreach (var directory in Directories)
-        {
-            directory.Acquire();
-            ExitCleanup.Shared.RemoveDirectoryAtExit(directory);
-        }
-
-        await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
-        var master = await GetMasterToReplicateAsync(node, cancellationToken).ConfigureAwait(false);
-        await _configurator.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Returns the configuration file contents for a container node. Called each time the node is about to start.</summary>
-    public async Task<string> PrepareContainerAsync(IRedisNodeResource node, CancellationToken cancellationToken)
-    {
-        _plan.Membership.Join(node.Name);
-        if (_plan.Directory.IsPersistent)
-        {
-            _plan.Directory.Acquire();
-            PrivateFiles.CreateDirectory(_plan.Directory.GetNodePath(node.Name));
-        }
-
-        await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
-        await _configurator.WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
-        var master = await GetMasterToReplicateAsync(node, cancellationToken).ConfigureAwait(false);
-        return await _configurator.BuildConfigurationAsync(node, master, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Performs a failover and waits until the new roles are in effect and shown in the dashboard.</summary>
-    /// <param name="node">The name of the node to promote, or null to select one automatically.</param>
-    /// <param name="cancellationToken">A token to cancel the wait.</param>
-    /// <exception cref="RedisException">The failover failed.</exception>
-    public async Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
-    {
-        var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
-        await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
-        return await ChangeMasterAsync<ITopologyAdministrator>(
-            administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
-    }
-
     /// <summary>Starts a topology without waiting for its dependencies, as Aspire's start command does for other resources.</summary>
     public Task SkipWaitsAsync() => _services.Notifications.PublishUpdateAsync(
         _plan.Resource,
         snapshot => snapshot.State?.Text == KnownResourceStates.Waiting
             ? snapshot with { State = KnownResourceStates.Starting }
             : snapshot);
-
-    /// <inheritdoc cref="NodeConfigurator.FingerprintAsync"/>
-    public Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
-        _configurator.FingerprintAsync(node, cancellationToken);
-
-    /// <summary>Queries the nodes now, and returns the newest observation.</summary>
-    /// <exception cref="RedisUnavailableException">The topology isn't formed yet.</exception>
-    public Task<TopologyDescription> PollAsync(CancellationToken cancellationToken) =>
-        Description is null ? throw NotFormed() : Observer.PollAsync(cancellationToken);
-
-    /// <summary>Waits until an observation of the topology satisfies a condition. Returns false if the timeout elapses first.</summary>
-    public async Task<bool> WaitForStateAsync(
-        Func<TopologyDescription, bool> condition, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        using var expired = new CancellationTokenSource(timeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
-        try
-        {
-            // Ignore the current observation, because it may predate the caller's change.
-            while (!condition(await Observer.NextAsync(PollInterval, either.Token).ConfigureAwait(false)))
-            {
-            }
-
-            return true;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
-    public async Task<NodeConnectionOptions> GetConnectionOptionsAsync(
-        string node, TimeSpan timeout, CancellationToken cancellationToken) =>
-        new()
-        {
-            Endpoint = GetEndpoint(node),
-            ConnectTo = _configurator.GetDirectEndpoints()[GetEndpoint(node)],
-            Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
-            Tls = _plan.Tls?.Client,
-            ConnectTimeout = timeout,
-            CommandTimeout = timeout,
-            TopologyName = _plan.Name,
-            Mode = _plan.Resource.Mode,
-        };
-
-    /// <summary>Sends a command to one node over a temporary connection.</summary>
-    public async Task<NodeReply> QueryAsync(string node, RedisCommand command, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var options = await GetConnectionOptionsAsync(node, timeout, cancellationToken).ConfigureAwait(false);
-            var connection = new NodeConnection(options);
-            await using (connection.ConfigureAwait(false))
-            {
-                await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
-                return new NodeReply(node, await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), "");
-            }
-        }
-        catch (RedisException exception)
-        {
-            return new NodeReply(node, null, ReplaceAddresses(exception.Message));
-        }
-    }
-
-    public RedisEndpoint GetEndpoint(string node) => GetEndpoint(_plan.Nodes.First(one => one.Name == node));
-
-    /// <summary>Replaces the node addresses in a string with resource names.</summary>
-    public string ReplaceAddresses(string text) => NodeStatus.ReplaceAddresses(text, _dashboard.Names);
-
-    /// <summary>
-    /// Returns the name of the node at an endpoint, or the address itself if the endpoint doesn't belong to this topology.
-    /// </summary>
-    public string GetName(RedisEndpoint endpoint) => NodeStatus.GetName(endpoint, _dashboard.Names);
 
     public async ValueTask DisposeAsync()
     {
@@ -242,13 +114,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory }.Distinct();
-
-    private TopologyWatcher Formed => Description is null ? throw NotFormed() : _watcher;
-
-    private RedisUnavailableException NotFormed() =>
-        new($"{_plan.Name} is not formed yet.", TopologyWatcher.Interval, mayHaveBeenApplied: false);
-
     private async Task RunAsync(InitializeResourceEvent initialized, PrimaryEndpoint primary, CancellationToken cancellationToken)
     {
         try
@@ -264,42 +129,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             await ShowFailureAsync(failure).ConfigureAwait(false);
             StartGate.Close(failure);
-        }
-    }
-
-    private Task ShowFailureAsync(Exception failure)
-    {
-        HostingLog.Failed(_logger, _plan.Name, failure.Message);
-        return _dashboard.SetStateAsync(KnownResourceStates.FailedToStart, failure.Message);
-    }
-
-    private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
-        Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
-    {
-        ThrowIfRetired();
-        FailoverResult? result = null;
-        await ChangeWithClientsPausedAsync<TAdministrator>(
-            async administrator => result = await change(administrator).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
-        return result!;
-    }
-
-    private Task ChangeWithClientsPausedAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
-        _relay?.PauseDuringAsync(() => ChangeAsync(change, cancellationToken), cancellationToken) ?? ChangeAsync(change, cancellationToken);
-
-    /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
-    /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
-    private void StartRelay(PrimaryEndpoint primary, CancellationToken cancellationToken)
-    {
-        try
-        {
-            _relay?.Start(primary.Port, primary.ContainerAddress, cancellationToken);
-        }
-        catch (SocketException failure)
-        {
-            throw new DistributedApplicationException(
-                $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort. "
-                + $"If {_plan.Name} was a persistent AddRedis resource, its old container may still be running.",
-                failure);
         }
     }
 
@@ -391,17 +220,27 @@ internal sealed partial class TopologyController : IAsyncDisposable
         return _plan.Membership.IsRetired ? NodeStatus.AsRetired(observed) : observed;
     }
 
-    /// <summary>
-    /// Returns the master that a starting node should replicate, or null. If the topology is already formed, the nodes are queried first.
-    /// </summary>
-    private async Task<string?> GetMasterToReplicateAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    private Task ShowFailureAsync(Exception failure)
     {
-        if (!_plan.Resource.PersistsRoles && Description is not null)
-        {
-            await Observer.PollAsync(cancellationToken).ConfigureAwait(false);
-        }
+        HostingLog.Failed(_logger, _plan.Name, failure.Message);
+        return _dashboard.SetStateAsync(KnownResourceStates.FailedToStart, failure.Message);
+    }
 
-        return _masterTracker.GetMasterToReplicate(node.Name);
+    /// <summary>Starts the relay that forwards to the primary, if the topology has one.</summary>
+    /// <exception cref="DistributedApplicationException">The relay's port is in use.</exception>
+    private void StartRelay(PrimaryEndpoint primary, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _relay?.Start(primary.Port, primary.ContainerAddress, cancellationToken);
+        }
+        catch (SocketException failure)
+        {
+            throw new DistributedApplicationException(
+                $"can't listen on port {primary.Port} ({failure.Message}). Stop the process that uses it, or change WithHostPort. "
+                + $"If {_plan.Name} was a persistent AddRedis resource, its old container may still be running.",
+                failure);
+        }
     }
 
     private async Task<TopologySpecification> CreateSpecificationAsync(
@@ -424,6 +263,4 @@ internal sealed partial class TopologyController : IAsyncDisposable
         [.. _plan.DataNodes.Where(node => names.Contains(node.Name)).Select(GetEndpoint)];
 
     private TopologyNode ToTopologyNode(IRedisNodeResource node) => new(GetEndpoint(node), _configurator.GetAddress(node).BusPort);
-
-    private RedisEndpoint GetEndpoint(IRedisNodeResource node) => _configurator.GetAddress(node).Endpoint;
 }
