@@ -171,19 +171,14 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     public async Task ThrowIfDataLossAsync(
         RedisEndpoint master, IReadOnlyList<DataNodeReport> reports, CancellationToken cancellationToken)
     {
-        var toFollow =
-            reports.Where(report => report.Role is not null && report.Endpoint != master && report.Role.Master != master).ToList();
-        if (toFollow.Count == 0)
-        {
-            return;
-        }
-
-        var masterVersion = await DatasetVersion.ReadAsync(nodes, master, cancellationToken).ConfigureAwait(false);
-        foreach (var report in toFollow)
+        foreach (var report in reports.Where(one => one.Role is not null && one.Endpoint != master && one.Role.Master != master))
         {
             var node = report.Endpoint;
             var isMaster = report.Role!.Role == NodeRole.Master;
             var nodeVersion = await DatasetVersion.ReadAsync(nodes, node, cancellationToken).ConfigureAwait(false);
+
+            // Read the master last. Otherwise, a write that reaches the node between the two reads looks like data that the master lacks.
+            var masterVersion = await DatasetVersion.ReadAsync(nodes, master, cancellationToken).ConfigureAwait(false);
             if (nodeVersion.WouldLoseData(masterVersion, isMaster)
                 && !(isMaster && await IsUnchangedSinceRestartAsync(node, cancellationToken).ConfigureAwait(false)))
             {
