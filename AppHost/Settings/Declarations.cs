@@ -1,6 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-
 namespace AppHost.Settings;
 
 /// <summary>Removes and replaces topologies in the application model. No other resource may refer to them yet.</summary>
@@ -10,16 +7,11 @@ internal static class Declarations
     public static int Remove(IResourceBuilder<RedisResource> redis)
     {
         var resources = redis.ApplicationBuilder.Resources;
-
-        // The topology's health checks would create its nodes at startup, so create them now and remove them too.
-        // Choosing the runtime avoids a search for a container engine.
-        var topology = redis.AsTopology().WithRuntime(RedisRuntime.Process).Resource;
-        IResource[] parts =
-        [
-            .. topology.Nodes,
-            .. resources.OfType<ParameterResource>().Where(parameter => parameter.Name == $"{topology.Name}-connectionstring"),
-        ];
-        Array.ForEach(parts, part => resources.Remove(part));
+        var topology = redis.AsTopology().Resource;
+        if (resources.OfType<ParameterResource>().FirstOrDefault(one => one.Name == $"{topology.Name}-connectionstring") is { } parameter)
+        {
+            resources.Remove(parameter);
+        }
 
         var index = resources.IndexOf(topology);
         resources.RemoveAt(index);
@@ -31,15 +23,6 @@ internal static class Declarations
         IResourceBuilder<RedisResource> redis, Func<IResourceBuilder<RedisResource>, IResourceBuilder<RedisResource>> declare)
     {
         var builder = redis.ApplicationBuilder;
-
-        // Both declarations register health checks under the same names, which must be unique.
-        builder.Services.PostConfigure<HealthCheckServiceOptions>(options =>
-        {
-            foreach (var replaced in options.Registrations.ToLookup(check => check.Name).SelectMany(checks => checks.SkipLast(1)))
-            {
-                options.Registrations.Remove(replaced);
-            }
-        });
         return Insert(builder, Remove(redis), () => declare(builder.AddRedis(redis.Resource.Name)));
     }
 

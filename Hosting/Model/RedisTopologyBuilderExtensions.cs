@@ -1,6 +1,8 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
 using RedisTopologies.Hosting;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
@@ -41,7 +43,6 @@ public static partial class RedisTopologyBuilderExtensions
         topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
         topology.NodesInModel = new TopologyNodes(builder, topology);
         AddServices(builder);
-        TopologyHealthChecks.AddChecks(builder.Services, topology);
         return builder.AddResource(topology)
             .WithInitialState(new CustomResourceSnapshot
             {
@@ -63,5 +64,8 @@ public static partial class RedisTopologyBuilderExtensions
             services => ActivatorUtilities.CreateInstance<TopologyPreparation>(services, builder)));
         builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
         builder.Services.AddHostedService<LivePageService>();
+        builder.Services.AddHealthChecks();
+        builder.Services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<IConfigureOptions<HealthCheckServiceOptions>, TopologyHealthChecks>());
     }
 }

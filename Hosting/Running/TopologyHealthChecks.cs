@@ -1,5 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
@@ -11,17 +11,17 @@ namespace RedisTopologies.Hosting.Running;
 /// The checks report the watcher's latest observation instead of querying the servers. The watcher polls every second, whereas Aspire
 /// checks a healthy resource only every 30 seconds.
 /// </remarks>
-internal static class TopologyHealthChecks
+internal sealed class TopologyHealthChecks(DistributedApplicationModel model, RunningTopologies topologies)
+    : IConfigureOptions<HealthCheckServiceOptions>
 {
     public static string TopologyKey(string topology) => $"{topology}_topology";
 
     public static string NodeKey(string node) => $"{node}_node";
 
     /// <summary>Registers the checks. Aspire reads them when the application starts, and only then is the number of nodes final.</summary>
-    public static void AddChecks(IServiceCollection services, RedisTopologyResource resource)
+    public void Configure(HealthCheckServiceOptions options)
     {
-        services.AddHealthChecks();
-        services.AddOptions<HealthCheckServiceOptions>().Configure<RunningTopologies>((options, topologies) =>
+        foreach (var resource in model.Resources.OfType<RedisTopologyResource>().ToArray())
         {
             void Add(string key, Func<RunningTopology, HealthCheckResult> evaluate) => options.Registrations.Add(
                 new(key, new Check(() => evaluate(topologies[resource.Name])), HealthStatus.Unhealthy, tags: null));
@@ -35,7 +35,7 @@ internal static class TopologyHealthChecks
                 Add(NodeKey(node), topology => WithFaults(
                     CheckNode(resource, topology.Controller.GetNodeDescription(node)), topology.Controller.Faults.GetFaults(node)));
             }
-        });
+        }
     }
 
     internal static HealthCheckResult CheckTopology(TopologyDescription? description, string? resizeStatus = null)

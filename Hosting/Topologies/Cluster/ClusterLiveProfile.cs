@@ -27,6 +27,6 @@ internal sealed class ClusterLiveProfile : LiveProfile
     }
 
     public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
-        ? $" because the isolated {target} accepted them, and a replica took over the slots without them"
+        ? $" because the partitioned {target} accepted them, and a replica took over the slots without them"
         : base.ExplainLoss(fault, target);
 }
