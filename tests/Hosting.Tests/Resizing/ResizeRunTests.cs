@@ -4,7 +4,6 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Resizing;
 using TestServers;
 
 namespace Hosting.Tests.Resizing;
