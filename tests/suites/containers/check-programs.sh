@@ -9,10 +9,19 @@ cd "$(dirname "$0")/../../.."
 recorded=tests/Hosting.Tests/Publishing/Recorded
 export API_IMAGE=apiservice-test:local WEB_IMAGE=apiservice-test:local BUILT_IMAGE=redis-topologies-test:7.0
 
+# expand_sources BASELINE: prints the published file, by replacing each '# <source NAME>' line with the file that it stands for.
+expand_sources() {
+  local line marker='^# <source (.+)>$'
+  while IFS= read -r line; do
+    if [[ $line =~ $marker ]]; then cat "$(find Hosting -name "${BASH_REMATCH[1]}" -print -quit)"; else printf '%s\n' "$line"; fi
+  done <"$1"
+}
+
 tests/suites/containers/build-image.sh $BUILT_IMAGE
 docker image inspect $API_IMAGE >/dev/null 2>&1 || tests/suites/containers/build-project-images.sh ApiService
 cp -r $recorded/compose-of-every-method "$work/compose"
-mkdir "$work/compose/scripts" && cp $recorded/scripts/pair.sh "$work/compose/scripts"
+mkdir "$work/compose/scripts"
+expand_sources $recorded/scripts/pair.sh >"$work/compose/scripts/pair.sh"
 prepare
 echo 'services: { pair-2: { mem_limit: 1g } }' >>"$work/compose/docker-compose.override.yaml"
 sed -i 's/^[A-Z]/export &/' "$work/compose/.env"
