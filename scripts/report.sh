@@ -29,7 +29,7 @@ no_check_failed() { [ $has_failed = no ]; }
 
 # with_report COMMAND...: runs a command and then prints the report, unless the caller is collecting a report itself.
 with_report() {
-  [ -z "${TEST_REPORT-}" ] || { "$@" && ! grep -q '^failed ' "$TEST_REPORT"; return; }
+  [ -z "${TEST_REPORT-}" ] || { "$@" && "$repository/scripts/test-report.sh" summary <"$TEST_REPORT" >/dev/null; return; }
   TEST_REPORT=$(mktemp)
   export TEST_REPORT
   trap 'rm -f "$TEST_REPORT"' EXIT

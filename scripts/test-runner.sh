@@ -45,7 +45,7 @@ run_projects() {
 }
 
 # in_parallel FUNCTION FUNCTION: runs two functions at once. They are joined in a pipeline, because background jobs would ignore Ctrl+C.
-in_parallel() { { "$1" >&3 3>&- | "$2" 3>&-; } 3>&1; }
+in_parallel() { { "$1" >&3 3>&- | "$2" 3>&-; } 3>&1 || record failed "$1 or $2 stopped early, so some tests didn't run"; }
 
 print_coverage() {
   printf '\n'
