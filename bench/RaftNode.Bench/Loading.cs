@@ -38,6 +38,6 @@ internal static class Loading
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"ratio {Stats.Median(loads[Launch.Built]) / Stats.Median(loads[Launch.Peer]):F2}, target: 1.00"));
+            $"ratio {Stats.Median(loads[Launch.Built]) / Stats.Median(loads[Launch.Peer]):F2}"));
     }
 }

@@ -60,7 +60,7 @@ internal static class NearCacheBench
         }
 
         var added = Stats.Median(cached) - Stats.Median(uncached);
-        Console.WriteLine($"a near cache adds {added / Stats.Median(reads):F2} network round trips to a write (target: at most 1)");
+        Console.WriteLine($"a near cache adds {added / Stats.Median(reads):F2} network round trips to a write");
     }
 
     private static async Task MemoryAsync(IRedisConnection plain, IRedisConnection caching, int entries)

@@ -41,8 +41,8 @@ internal static class StoppedClient
             client.Kill();
         }
 
-        Console.WriteLine($"write blocked by a suspended client: median {Stats.Median(first):F0} ms, max {first.Max():F0} ms "
-            + $"(target: below 500); next write to another cached key: max {second.Max():F0} ms");
+        Console.WriteLine($"write blocked by a suspended client: median {Stats.Median(first):F0} ms, max {first.Max():F0} ms; "
+            + $"next write to another cached key: max {second.Max():F0} ms");
     }
 
     /// <summary>Runs the caching client. For each input line, it caches the listed keys and then prints a confirmation.</summary>
