@@ -1,3 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
 namespace AppHost.Settings;
 
 /// <summary>Removes and replaces topologies in the application model. No other resource may refer to them yet.</summary>
@@ -23,6 +26,15 @@ internal static class Declarations
         IResourceBuilder<RedisResource> redis, Func<IResourceBuilder<RedisResource>, IResourceBuilder<RedisResource>> declare)
     {
         var builder = redis.ApplicationBuilder;
+
+        // Both AddRedis calls register a health check under the same name, which must be unique.
+        builder.Services.PostConfigure<HealthCheckServiceOptions>(options =>
+        {
+            foreach (var replaced in options.Registrations.ToLookup(check => check.Name).SelectMany(checks => checks.SkipLast(1)))
+            {
+                options.Registrations.Remove(replaced);
+            }
+        });
         return Insert(builder, Remove(redis), () => declare(builder.AddRedis(redis.Resource.Name)));
     }
 
