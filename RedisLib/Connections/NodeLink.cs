@@ -269,7 +269,8 @@ internal sealed class NodeLink : IDisposable
             // Keep ticking while the reader processes a reply, because a continuation may block it.
             if (_pending.IsEmpty && !_isProcessing)
             {
-                _timer.Sleep(_options.HeartbeatInterval - idleTime);
+                // The idle time is negative if data has just arrived, and subtracting it from TimeSpan.MaxValue would overflow.
+                _timer.Sleep(_options.HeartbeatInterval - (idleTime > TimeSpan.Zero ? idleTime : TimeSpan.Zero));
             }
         }
     }
