@@ -6,7 +6,11 @@ using RedisTopologies.Hosting.Running;
 namespace RedisTopologies.Hosting.Migration;
 
 /// <summary>Records the resource that was passed to <c>WithMigrationFrom</c>.</summary>
-internal sealed record MigrationSourceAnnotation(IResourceWithConnectionString Resource) : IResourceAnnotation;
+internal sealed record MigrationSourceAnnotation(IResourceWithConnectionString Resource) : IResourceAnnotation
+{
+    /// <summary>Gets or sets the migration, which is created when the application starts.</summary>
+    public HostedMigration? Migration { get; set; }
+}
 
 /// <summary>Adds the commands that migrate data to a topology and back.</summary>
 internal static class MigrationCommands
@@ -25,10 +29,8 @@ internal static class MigrationCommands
                 target.Plan.PartnerTls = sourcePlan?.Tls;
                 sourcePlan?.PartnerTls = target.Plan.Tls;
 
-                var migration = new HostedMigration(source, sourcePlan, target, gateway);
-                application.Eventing.Subscribe<ResourceReadyEvent>(
-                    declared.Resource, (_, cancellationToken) => migration.KeepRetiredAsync(cancellationToken));
-                Add(application.CreateResourceBuilder(target.Resource), migration, source.Name, target.Name);
+                declared.Migration = new HostedMigration(source, sourcePlan, target, gateway);
+                Add(application.CreateResourceBuilder(target.Resource), declared.Migration, source.Name, target.Name);
                 sources.Add(source);
             }
         }

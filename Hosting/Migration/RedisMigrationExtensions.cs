@@ -42,9 +42,15 @@ public static class RedisMigrationExtensions
             ConfigureApps(start.Model, from, to);
             return Task.CompletedTask;
         });
-        return application.ExecutionContext.IsPublishMode
-            ? builder
-            : builder.WithAnnotation(new MigrationSourceAnnotation(source.Resource));
+        if (application.ExecutionContext.IsPublishMode)
+        {
+            return builder;
+        }
+
+        // Subscribe now, so that a retired source is read-only again before the AppHost's later handlers can write to it.
+        var declared = new MigrationSourceAnnotation(source.Resource);
+        source.OnResourceReady((_, _, cancellationToken) => declared.Migration?.KeepRetiredAsync(cancellationToken) ?? Task.CompletedTask);
+        return builder.WithAnnotation(declared);
     }
 
     /// <summary>

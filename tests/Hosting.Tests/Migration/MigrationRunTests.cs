@@ -32,6 +32,24 @@ public sealed class MigrationRunTests
     }
 
     [Fact]
+    public async Task A_migrated_source_that_restarted_is_retired_before_later_handlers_can_write_to_it()
+    {
+        using var folder = new TemporaryDirectory();
+        await File.WriteAllTextAsync(Path.Combine(folder.Path, "migrated-from-old"), string.Empty);
+        var seed = new TaskCompletionSource<string>();
+        await using var application = await TestApplication.StartAsync(builder =>
+        {
+            var old = builder.AddRedisServer("old").WithRuntime(RedisRuntime.Process).WithPassword(null);
+            var group = builder.AddRedisRaft("group", nodes: 1).WithDataDirectory(folder.Path).WithMigrationFrom(old);
+            old.OnResourceReady(async (source, _, _) => seed.SetResult(
+                await Tool.RunAsync("redis-cli", ["-p", $"{source.DataNodes[0].GetDirectEndpoint().Port}", "SET", "a", "b"])));
+            return group;
+        });
+
+        Message.Names(await seed.Task.WaitAsync(application.Deadline), "READONLY");
+    }
+
+    [Fact]
     public async Task An_external_server_migrates_only_to_an_empty_group_and_apps_get_the_migration_target()
     {
         using var folder = new TemporaryDirectory();
