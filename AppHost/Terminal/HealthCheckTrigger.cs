@@ -22,7 +22,7 @@ internal sealed class HealthCheckTrigger(DistributedApplicationModel model, Reso
     {
         await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.Running, cancellationToken);
         var endpoint = project.GetEndpoint("http");
-        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        for (var attempt = 0; endpoint.Exists && attempt < MaxAttempts; attempt++)
         {
             using var client = new TcpClient();
             var connecting = client.ConnectAsync(endpoint.Host, endpoint.Port, cancellationToken).AsTask();

@@ -66,8 +66,10 @@ internal static class LifecycleCommands
             return failure;
         }
 
-        return await controller.WaitForStateAsync(now => now.Health == TopologyHealth.Healthy, HealthyTimeout, context.CancellationToken)
-            .ConfigureAwait(false)
+        var isHealthy = await controller.WaitForStateAsync(
+            now => now.Health == TopologyHealth.Healthy, HealthyTimeout, context.CancellationToken).ConfigureAwait(false);
+        await controller.PublishAsync().ConfigureAwait(false);
+        return isHealthy
             ? CommandResults.Success($"All nodes of {topology.Name} are running and the topology is healthy")
             : CommandResults.Failure(
                 $"The nodes of {topology.Name} started, but the topology didn't become healthy within {HealthyTimeout.TotalSeconds} s. "
