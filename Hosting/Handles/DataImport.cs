@@ -48,9 +48,27 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
         ? $"To start the topology without that data, repeat the {source.Method} call in the callback of the RunAs method."
         : $"To start the topology without that data, move the {source.Method} call into the callback that configures the topology.";
 
+    /// <summary>Imports the data if the topology replaced an <c>AddRedis</c> resource that has any, or logs why it doesn't.</summary>
+    /// <inheritdoc cref="Run" path="/exception"/>
+    public static void RunIfNeeded(TopologyPlan plan, ILogger logger)
+    {
+        switch (plan.Resource.Handle)
+        {
+            case { SkipsStorage: true, Copied.Data: { } skipped }:
+                HostingLog.ImportSkipped(logger, plan.Name, skipped, "the topology has its own storage");
+                break;
+            case { IsReplaced: true, Copied: { Data: { } data, Image: { } image } }:
+                new DataImport(plan, data, image, logger).Run();
+                break;
+            case { IsReplaced: true, Resource: var redis } when plan.SavedState is null && NodeLifetime.IsPersistent(redis):
+                HostingLog.ContainerNotImported(logger, plan.Name);
+                break;
+        }
+    }
+
     /// <summary>Imports the source data if it exists and the topology has no data yet.</summary>
     /// <exception cref="DistributedApplicationException">The source has data that can't be imported.</exception>
-    public void Run()
+    private void Run()
     {
         try
         {

@@ -43,6 +43,15 @@ internal sealed partial class HandleReferences(RedisResource handle, RedisTopolo
         }
     }
 
+    /// <summary>Adds the topology's connection properties to the handle, before any that <c>WithConnectionProperty</c> added.</summary>
+    public static void AddConnectionProperties(RedisResource handle, RedisTopologyResource topology)
+    {
+        foreach (var (index, property) in ConnectionExpressions.PropertiesForHandle(topology).Index())
+        {
+            handle.Annotations.Insert(index, new ConnectionPropertyAnnotation(property.Key, property.Value));
+        }
+    }
+
     /// <summary>
     /// Adds callbacks that rewrite the environment variables and arguments of each resource. They run after the resource's own callbacks,
     /// when the published servers of the topology are known.

@@ -1,8 +1,3 @@
-using Aspire.Hosting.Eventing;
-using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Planning;
-
 namespace RedisTopologies.Hosting.Handles;
 
 /// <summary>Links an Aspire <see cref="RedisResource"/> to the topology that replaces it in the application model.</summary>
@@ -13,20 +8,17 @@ namespace RedisTopologies.Hosting.Handles;
 internal sealed class RedisHandle : IResourceAnnotation
 {
     private readonly IResourceBuilder<RedisResource> _redis;
-    private readonly IResourceBuilder<RedisTopologyResource> _topology;
-    private readonly RedisDefaults _defaults;
     private readonly HashSet<IResourceAnnotation> _builtIn;
 
     /// <summary>
     /// The annotation added by a call such as <c>PublishAsContainer</c> before the resource was converted to a topology, or null.
     /// </summary>
     private readonly IResourceAnnotation? _earlierPublishChoice;
-    private HandleSettings _applied;
 
     public RedisHandle(
         IResourceBuilder<RedisResource> redis, IResourceBuilder<RedisTopologyResource> topology, RedisDefaults defaults, bool isReplaced)
     {
-        (_redis, _topology, _defaults, IsReplaced) = (redis, topology, defaults, isReplaced);
+        (_redis, TopologyBuilder, Defaults, IsReplaced) = (redis, topology, defaults, isReplaced);
         if (!redis.Resource.HasAnnotationOfType<ConnectionStringRedirectAnnotation>())
         {
             redis.WithConnectionStringRedirection(topology.Resource);
@@ -35,7 +27,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         redis.WithAnnotation(this);
         _builtIn = [.. defaults.FindBuiltIn(redis.Resource), this];
         _earlierPublishChoice = PublishChoice;
-        _applied = isReplaced ? HandleSettings.None : HandleSettings.Read(redis, UserAnnotations);
+        Copied = isReplaced ? HandleSettings.None : HandleSettings.Read(redis, UserAnnotations);
     }
 
     public RedisResource Resource => _redis.Resource;
@@ -43,16 +35,26 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// <summary>Gets a value indicating whether the AppHost added the resource, rather than getting it from <c>AsRedis</c>.</summary>
     public bool IsReplaced { get; }
 
-    private RedisTopologyResource Topology => _topology.Resource;
+    public IResourceBuilder<RedisTopologyResource> TopologyBuilder { get; }
+
+    public RedisDefaults Defaults { get; }
+
+    /// <summary>Gets the settings of the resource as they were last copied to the topology.</summary>
+    public HandleSettings Copied { get; private set; }
+
+    /// <summary>Gets a value indicating whether a call such as <c>PublishAsContainer</c> was made after the conversion.</summary>
+    public bool HasNewPublishChoice => PublishChoice != _earlierPublishChoice;
 
     /// <summary>Gets a value indicating whether the topology of a <c>RunAs...</c> method was given its own storage.</summary>
     /// <remarks>This is how a user skips the import, because the resource must keep its own storage for publishing.</remarks>
-    private bool SkipsStorage => Topology.Settings.HasOwnStorage && LocalTopologies.Contains(Resource);
-
-    private IResourceAnnotation? PublishChoice => Resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault();
+    public bool SkipsStorage => Topology.Settings.HasOwnStorage && LocalTopologies.Contains(Resource);
 
     /// <summary>Gets the annotations that were added by the AppHost's code rather than by <c>AddRedis</c>.</summary>
-    private IResourceAnnotation[] UserAnnotations => [.. Resource.Annotations.Where(annotation => !_builtIn.Contains(annotation))];
+    public IResourceAnnotation[] UserAnnotations => [.. Resource.Annotations.Where(annotation => !_builtIn.Contains(annotation))];
+
+    private RedisTopologyResource Topology => TopologyBuilder.Resource;
+
+    private IResourceAnnotation? PublishChoice => Resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault();
 
     /// <summary>Returns the resource itself if it is a topology, the topology that it represents, or null if there is none.</summary>
     public static RedisTopologyResource? GetTopology(IResource resource) =>
@@ -66,7 +68,7 @@ internal sealed class RedisHandle : IResourceAnnotation
     public void CopySettings()
     {
         var current = HandleSettings.Read(_redis, UserAnnotations);
-        var hasChanged = current with { Password = _applied.Password } != _applied;
+        var hasChanged = current with { Password = Copied.Password } != Copied;
         if (hasChanged && Topology.NodesInModel?.Plan is not null)
         {
             throw new DistributedApplicationException(
@@ -74,8 +76,8 @@ internal sealed class RedisHandle : IResourceAnnotation
                 + "Move that call before the first use of DataNodes, Sentinels or Nodes.");
         }
 
-        current.CopyTo(Topology, SkipsStorage ? _applied with { Data = current.Data } : _applied, _redis.ApplicationBuilder);
-        _applied = current;
+        current.CopyTo(Topology, SkipsStorage ? Copied with { Data = current.Data } : Copied, _redis.ApplicationBuilder);
+        Copied = current;
         SharePassword();
         if (hasChanged)
         {
@@ -83,59 +85,11 @@ internal sealed class RedisHandle : IResourceAnnotation
         }
     }
 
-    /// <summary>
-    /// Applies all remaining configuration from the <see cref="RedisResource"/> to the topology and redirects references in the model to
-    /// the topology.
-    /// </summary>
-    /// <exception cref="DistributedApplicationException">A configuration call has no equivalent on a topology.</exception>
-    public async Task CompleteAsync(DistributedApplicationModel model, ILogger logger, CancellationToken cancellationToken)
-    {
-        var context = _redis.ApplicationBuilder.ExecutionContext;
-        CopySettings();
-        var acceptsNewNodes = Topology.Publication?.HasOwnServersOnAzure is not null || PublishChoice != _earlierPublishChoice;
-        await HandleArguments.ApplyAsync(Resource, _topology, cancellationToken).ConfigureAwait(false);
-        await new AnnotationTransfer(Resource, _defaults, _topology, logger).RunAsync(UserAnnotations).ConfigureAwait(false);
-        HandleReferences.Redirect(model, Resource, Topology, context);
-        if (IsReplaced && Topology.Publication is { Existing: null } && !acceptsNewNodes && _applied.Data is { } data)
-        {
-            throw data.NotPublishable(Topology.Name);
-        }
-    }
-
-    /// <summary>Imports the data that the resource stored before it was converted to a topology.</summary>
-    public void ImportData(TopologyPlan plan, ILogger logger)
-    {
-        if (SkipsStorage && _applied.Data is { } skipped)
-        {
-            HostingLog.ImportSkipped(logger, Topology.Name, skipped, "the topology has its own storage");
-        }
-        else if (IsReplaced && _applied.Data is { } data)
-        {
-            new DataImport(plan, data, _applied.Image!, logger).Run();
-        }
-        else if (IsReplaced && plan.SavedState is null && NodeLifetime.IsPersistent(Resource))
-        {
-            HostingLog.ContainerNotImported(logger, Topology.Name);
-        }
-    }
-
-    /// <summary>Gives the <see cref="RedisResource"/> the topology's connection properties and events.</summary>
-    public void Connect(IDistributedApplicationEventing eventing)
-    {
-        // Insert the properties first, so that WithConnectionProperty can override them.
-        foreach (var (index, property) in ConnectionExpressions.PropertiesForHandle(Topology).Index())
-        {
-            Resource.Annotations.Insert(index, new ConnectionPropertyAnnotation(property.Key, property.Value));
-        }
-
-        HandleEvents.Forward(eventing, Topology, Resource);
-    }
-
     /// <summary>Gives the <see cref="RedisResource"/> the topology's password, which Aspire's expressions for it contain.</summary>
     public void SharePassword()
     {
         var password = Topology.PasswordParameter;
         _redis.WithPassword(password is null ? null : _redis.ApplicationBuilder.CreateResourceBuilder(password));
-        _applied = _applied with { Password = password };
+        Copied = Copied with { Password = password };
     }
 }

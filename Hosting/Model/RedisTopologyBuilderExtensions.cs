@@ -25,6 +25,7 @@ public static partial class RedisTopologyBuilderExtensions
     private static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
+        // Aspire runs subscribers in the order in which they're added. In run mode, TopologyPreparation follows this one.
         builder.Services.TryAddEventingSubscriber<HandleCompletion>();
         var resource = builder.ExecutionContext.IsPublishMode
             ? PublishModeRegistration.Add(builder, topology)

@@ -35,10 +35,10 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// Nodes are normally created when the application starts. Reading <see cref="DataNodes"/>, <see cref="Sentinels"/> or
     /// <see cref="Nodes"/> earlier creates them immediately, and changing a setting afterward recreates them.
     /// </remarks>
-    public IReadOnlyList<IRedisNodeResource> DataNodes => NodesInModel?.Create().DataNodes ?? [];
+    public IReadOnlyList<IRedisNodeResource> DataNodes => ReadNodesEarly()?.Create().DataNodes ?? [];
 
     /// <summary>Gets the sentinel nodes in name order. The list is empty unless the mode is <see cref="RedisMode.Sentinel"/>.</summary>
-    public IReadOnlyList<IRedisNodeResource> Sentinels => NodesInModel?.Create().Sentinels ?? [];
+    public IReadOnlyList<IRedisNodeResource> Sentinels => ReadNodesEarly()?.Create().Sentinels ?? [];
 
     /// <summary>Gets all nodes of the topology: the data nodes followed by the sentinels.</summary>
     public IEnumerable<IRedisNodeResource> Nodes => DataNodes.Concat(Sentinels);
@@ -67,7 +67,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// Gets the TLS options that RedisLib needs to trust the nodes, or <see langword="null"/> if TLS is disabled or the app is being
     /// published.
     /// </summary>
-    public RedisTls? Tls => NodesInModel?.PlanRuntime().Tls.Value?.Client;
+    public RedisTls? Tls => ReadNodesEarly()?.PlanRuntime().Tls.Value?.Client;
 
     /// <summary>
     /// Gets a message that explains why the nodes can't run on this machine and what to install. The value is <see langword="null"/> if the
@@ -76,7 +76,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <remarks>
     /// Use this property to skip <c>WaitFor</c> in an app that can run without the topology. Read it after applying all settings.
     /// </remarks>
-    public string? StartProblem => NodesInModel?.PlanRuntime().Decision.Error;
+    public string? StartProblem => ReadNodesEarly()?.PlanRuntime().Decision.Error;
 
     internal TopologySettings Settings { get; } = new();
 
@@ -105,6 +105,17 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
 
     /// <summary>Gets a value indicating whether the topology replaced an <c>AddRedis</c> resource.</summary>
     internal bool IsConverted => Handle is { IsReplaced: true };
+
+    /// <summary>Returns <see cref="NodesInModel"/> with the latest settings, for members that the AppHost can read at any time.</summary>
+    internal TopologyNodes? ReadNodesEarly()
+    {
+        if (NodesInModel is { Plan: null })
+        {
+            Handle?.CopySettings();
+        }
+
+        return NodesInModel;
+    }
 
     /// <summary>Enables or disables RaftNode as the server that the nodes run.</summary>
     /// <param name="useRaftNode">Whether to use RaftNode.</param>

@@ -22,16 +22,15 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     /// <summary>Gets the plan that the nodes were created from, or null if they haven't been created yet.</summary>
     public TopologyPlan? Plan { get; private set; }
 
+    /// <summary>Gets or sets the function that prepares a node to start. It runs before the AppHost's own handlers for the node.</summary>
+    public Func<IRedisNodeResource, CancellationToken, Task> Starting { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <summary>Decides how the nodes run on this machine with the current settings, which may probe for installed software.</summary>
     public RuntimePlan PlanRuntime()
     {
-        if (Plan is null)
+        if (Plan is null && NodeLifetime.IsPersistent(topology) && !topology.Settings.PersistsData)
         {
-            topology.Handle?.CopySettings();
-            if (NodeLifetime.IsPersistent(topology) && !topology.Settings.PersistsData)
-            {
-                topology.Settings.UseDefaultStorage(builder.AppHostDirectory, topology.Name);
-            }
+            topology.Settings.UseDefaultStorage(builder.AppHostDirectory, topology.Name);
         }
 
         return _runtime ??= RuntimePlan.Create(topology);
@@ -183,7 +182,8 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         // With IResourceWithParent, a node would inherit the topology's health checks, which depend on the nodes, and neither would start.
         node.WithParentRelationship(topology)
             .WithIconName(node.Resource.IsSentinel ? "Eye" : "Database")
-            .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name));
+            .WithHealthCheck(TopologyHealthChecks.NodeKey(node.Resource.Name))
+            .OnBeforeResourceStarted((starting, _, cancellationToken) => Starting(starting, cancellationToken));
         WithPort(node, RedisTopologyResource.EndpointName, topology.Scheme, ports.Port, host);
         if (plan.Tls is { HasPlaintextPorts: true })
         {

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
+using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Migration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Relay;
@@ -13,7 +14,10 @@ using RedisTopologies.Hosting.Tools;
 namespace RedisTopologies.Hosting.Model;
 
 /// <summary>Turns each declared topology into a <see cref="RunningTopology"/>, and connects it to Aspire's orchestrator.</summary>
-/// <remarks>Aspire runs eventing subscribers after the AppHost's code has finished and before anything else reads the model.</remarks>
+/// <remarks>
+/// Aspire runs eventing subscribers after the AppHost's code has finished and before anything else reads the model. This one runs after
+/// <see cref="HandleCompletion"/>, so the settings are final.
+/// </remarks>
 internal sealed class TopologyPreparation(
     IDistributedApplicationBuilder builder, AppHostServices services, RunningTopologies topologies, Gateway gateway)
     : IDistributedApplicationEventingSubscriber
@@ -31,7 +35,7 @@ internal sealed class TopologyPreparation(
         foreach (var plan in plans)
         {
             var topology = topologies.Add(plan);
-            NodeStartup.Connect(eventing, topology);
+            NodeStartup.Connect(topology);
             TopologyCommands.Add(builder, topology);
         }
 
@@ -47,14 +51,25 @@ internal sealed class TopologyPreparation(
             AddGateway(plans, containers, migrationSources);
             foreach (var topology in topologies.All)
             {
-                var primary = PrimaryEndpoint.Allocate(topology.Plan, topology.Resource.Handle?.Resource, containers.Length > 0);
-                eventing.Subscribe<InitializeResourceEvent>(topology.Resource, (e, _) => topology.StartAsync(e, primary));
-                topology.Resource.Handle?.Connect(eventing);
+                StartWhenInitialized(eventing, topology, hasContainers: containers.Length > 0);
             }
 
             return Task.CompletedTask;
         });
         return Task.CompletedTask;
+    }
+
+    /// <summary>Allocates the address of a topology's primary, and starts the topology when Aspire initializes its resource.</summary>
+    private static void StartWhenInitialized(IDistributedApplicationEventing eventing, RunningTopology topology, bool hasContainers)
+    {
+        var (resource, handle) = (topology.Resource, topology.Resource.Handle?.Resource);
+        var primary = PrimaryEndpoint.Allocate(topology.Plan, handle, hasContainers);
+        eventing.Subscribe<InitializeResourceEvent>(resource, (initialized, _) => topology.StartAsync(initialized, primary));
+        if (handle is not null)
+        {
+            HandleReferences.AddConnectionProperties(handle, resource);
+            HandleEvents.Forward(eventing, resource, handle);
+        }
     }
 
     /// <summary>Throws if two nodes or relays are assigned the same port, because only one of them could start.</summary>
@@ -76,7 +91,7 @@ internal sealed class TopologyPreparation(
     private TopologyPlan CreateNodes(RedisTopologyResource resource)
     {
         var plan = resource.NodesInModel!.Complete();
-        resource.Handle?.ImportData(plan, _logger);
+        DataImport.RunIfNeeded(plan, _logger);
         if (plan.Tls is { IsGenerated: true } tls)
         {
             CertificateTrust.Add(services.Model, plan.Name, tls.Server);

@@ -15,7 +15,7 @@ internal sealed class DeferredValue(RedisTopologyResource topology, ReferenceExp
 
     public ValueTask<string?> GetValueAsync(ValueProviderContext context, CancellationToken cancellationToken = default)
     {
-        topology.NodesInModel?.Create();
+        topology.ReadNodesEarly()?.Create();
         return build().GetValueAsync(context, cancellationToken);
     }
 }

@@ -1,4 +1,3 @@
-using Aspire.Hosting.Eventing;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
 
@@ -12,20 +11,19 @@ internal static class NodeStartup
     /// </summary>
     private const string FingerprintVariable = "REDIS_TOPOLOGIES_CONFIGURATION";
 
-    public static void Connect(IDistributedApplicationEventing eventing, RunningTopology topology)
+    public static void Connect(RunningTopology topology)
     {
         var (plan, controller) = (topology.Plan, topology.Controller);
+        topology.Resource.NodesInModel?.Starting = async (node, cancellationToken) =>
+        {
+            await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);
+            if (node is RedisNodeProcessResource)
+            {
+                await controller.PrepareProcessAsync(node, cancellationToken).ConfigureAwait(false);
+            }
+        };
         foreach (var node in plan.Nodes)
         {
-            eventing.Subscribe<BeforeResourceStartedEvent>(node, async (_, cancellationToken) =>
-            {
-                await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);
-                if (node is RedisNodeProcessResource)
-                {
-                    await controller.PrepareProcessAsync(node, cancellationToken).ConfigureAwait(false);
-                }
-            });
-
             // Insert the annotations first, so that the AppHost's own files and variables take precedence.
             if (node is RedisNodeContainerResource)
             {

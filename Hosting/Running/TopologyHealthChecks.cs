@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Running;
 
 /// <summary>Provides the health checks of a topology and its nodes.</summary>
 /// <remarks>
-/// The checks report the watcher's latest observation instead of querying the servers. The watcher polls every second, whereas Aspire
+/// The checks report the latest observation instead of querying the servers. The watcher polls every second, whereas Aspire
 /// checks a healthy resource only every 30 seconds.
 /// </remarks>
 internal sealed class TopologyHealthChecks(DistributedApplicationModel model, RunningTopologies topologies)

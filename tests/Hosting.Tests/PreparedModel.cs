@@ -23,7 +23,7 @@ internal static class PreparedModel
     }
 
     /// <summary>Creates the topology's nodes unless they exist, and returns the topology plan.</summary>
-    public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.NodesInModel!.Create();
+    public static TopologyPlan CreatePlan(this RedisTopologyResource topology) => topology.ReadNodesEarly()!.Create();
 
     public static RunningTopology Running(this IServiceProvider services, string topology) =>
         services.GetRequiredService<RunningTopologies>()[topology];

@@ -156,6 +156,24 @@ public sealed class StartupRunTests
         await application.ExecuteAsync("cache", "repl");
     }
 
+    [Fact]
+    public async Task A_start_handler_of_a_node_runs_after_its_configuration_is_written()
+    {
+        string[] files = [];
+        await using var application = await TestApplication.BeginAsync(builder =>
+        {
+            var server = builder.AddRedisServer("cache").WithRuntime(RedisRuntime.Process);
+            builder.CreateResourceBuilder((RedisNodeProcessResource)server.Resource.DataNodes[0]).OnBeforeResourceStarted((node, _, _) =>
+            {
+                files = Directory.GetFiles(node.WorkingDirectory, "*.conf");
+                return Task.CompletedTask;
+            });
+        });
+        await application.WaitUntilHealthyAsync("cache");
+
+        Assert.Single(files);
+    }
+
     private static void Kill(IEnumerable<int> processes)
     {
         foreach (var id in processes.Distinct().Where(id => Directory.Exists($"/proc/{id}")))
