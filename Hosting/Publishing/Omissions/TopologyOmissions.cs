@@ -134,8 +134,10 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
                 setting => setting.Name, setting => (setting.Value as ICollection)?.Count ?? setting.Value, StringComparer.Ordinal);
         settings[nameof(topology.PasswordParameter)] = topology.PasswordParameter;
 
-        // Fault injection is meant for run mode only, so leaving it out needs no warning.
+        // These settings are meant for run mode only, so leaving them out needs no warning.
         settings.Remove(nameof(TopologySettings.FaultInjection));
+        settings.Remove(nameof(TopologySettings.HasRepl));
+        settings.Remove(nameof(TopologySettings.HasOwnStorage));
 
         // WithRaftNode also changes the image and the executable. Ignore those changes, because WithRaftNode is reported separately.
         if (topology.Settings.Image is null)

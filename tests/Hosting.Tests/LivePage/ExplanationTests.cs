@@ -34,8 +34,8 @@ public sealed class ExplanationTests
     }
 
     [Theory]
-    [InlineData(false, "always", false, "no record")]
-    [InlineData(false, "everysec", true, "last snapshot")]
+    [InlineData(false, "always", false, "no record of them.")]
+    [InlineData(false, "everysec", true, "its last snapshot.")]
     [InlineData(true, "always", false, "although it has an append-only file (appendfsync always).")]
     [InlineData(true, "everysec", false, "although it has an append-only file (appendfsync everysec).")]
     [InlineData(true, "no", true, "although it has an append-only file (appendfsync no).")]
@@ -58,8 +58,8 @@ public sealed class ExplanationTests
     {
         var (fault, settings) = (Enum.Parse<ExperimentFault>(name), new ServerSettings { EnforcedMaxLagSeconds = maxLag });
 
-        Assert.Contains($"Your min-replicas-to-write setting {reason}", Explain(fault, Run(3, settings: settings)));
-        Assert.Contains($"lost 2, because that setting {reason}", Explain(fault, Run(3), Run(2, Remedy.MinReplicas, settings: settings)));
+        Message.Names(Explain(fault, Run(3, settings: settings)), "min-replicas-to-write", reason);
+        Message.Names(Explain(fault, Run(3), Run(2, Remedy.MinReplicas, settings: settings)), "lost 2", reason);
         Assert.DoesNotContain("setting", Explain(fault, Run(3, settings: new())));
     }
 

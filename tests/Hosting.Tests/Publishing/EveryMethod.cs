@@ -61,7 +61,7 @@ internal static class EveryMethod
     }
 
     private static IResourceBuilder<RedisReplicationResource> AddTopology(IDistributedApplicationBuilder builder) =>
-        builder.AddRedisReplication("pair", replicas: 1).WithPersistence(TimeSpan.FromMinutes(5))
+        builder.AddRedisReplication("pair", replicas: 1).WithRepl().WithPersistence(TimeSpan.FromMinutes(5))
             .WithRedisConfiguration("maxmemory", "100mb")
             .WithImage(Image, "7.0").WithPassword(builder.AddParameter("own-password", "unpublished", secret: true))
             .WithFailoverTimes(downAfter: TimeSpan.FromSeconds(9)).WithRuntime(RedisRuntime.Process).WithHostPort(7000)
