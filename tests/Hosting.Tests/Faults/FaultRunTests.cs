@@ -105,11 +105,12 @@ public sealed class FaultRunTests
 
         await application.ExecuteAsync(name, FaultCommands.Partition);
         var other = controller.Description.Nodes.First(node => node.MasterEndpoint == primary && node.Endpoint != primary).Endpoint;
-        Assert.True(await controller.WaitForStateAsync(
+        var isReplaced = await controller.WaitForStateAsync(
             now => now.Nodes.Any(node => node.Role == RedisLib.Administration.NodeRole.Master && node.Endpoint != primary
                 && (mode != RedisMode.Cluster || node.Endpoint == other)),
             Timeout,
-            application.Deadline));
+            application.Deadline);
+        Assert.True(isReplaced, $"{name} wasn't replaced by {other}: {string.Join('\n', controller.Description.Nodes)}");
 
         await application.ExecuteAsync(name, FaultCommands.Heal);
         await application.WaitForRoleAsync(name, mode == RedisMode.Raft ? "follower" : "replica");
