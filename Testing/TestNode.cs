@@ -42,7 +42,7 @@ public sealed class TestNode
     public bool IsPrimary => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.PrimaryRoles.Contains(role)
         && !_topology.Runner.DeposedPrimaries.Contains(Name);
 
-    /// <summary>An earlier name for <see cref="IsPrimary"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="IsPrimary"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsMaster => IsPrimary;
 
@@ -82,7 +82,7 @@ public sealed class TestNode
             + "Call WithFaultInjection() on the topology. "
             + $"Use {nameof(PauseAsync)} to make it unreachable to both nodes and clients.");
 
-    /// <summary>An earlier name for <see cref="PartitionAsync"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="PartitionAsync"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task CutOffAsync() => PartitionAsync();
 

@@ -5,27 +5,27 @@ namespace RedisTopologies.Testing;
 /// <summary><content>Contains released names that keep working but are hidden from IntelliSense.</content></summary>
 public sealed partial class TestTopology
 {
-    /// <summary>An earlier name for <see cref="Primaries"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="Primaries"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<TestNode> Masters => Primaries;
 
-    /// <summary>An earlier name for <see cref="PrimaryAsync"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="PrimaryAsync"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<TestNode> MasterAsync(string key = "") => PrimaryAsync(key);
 
-    /// <summary>An earlier name for <see cref="KillPrimaryAsync()"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="KillPrimaryAsync()"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task KillMasterAsync() => KillPrimaryAsync();
 
-    /// <summary>An earlier name for <see cref="KillPrimaryAsync(string)"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="KillPrimaryAsync(string)"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task KillMasterAsync(string key) => KillPrimaryAsync(key);
 
-    /// <summary>An earlier name for <see cref="PausePrimaryAsync()"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="PausePrimaryAsync()"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task PauseMasterAsync() => PausePrimaryAsync();
 
-    /// <summary>An earlier name for <see cref="PausePrimaryAsync(string)"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="PausePrimaryAsync(string)"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task PauseMasterAsync(string key) => PausePrimaryAsync(key);
 }

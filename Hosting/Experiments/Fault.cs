@@ -47,7 +47,7 @@ public sealed class Fault
     public static Fault PartitionPrimary(TimeSpan? duration = null) =>
         new(new(node => $"isolate {node}") { Network = node => new NetworkFault.Partition(node) }, duration);
 
-    /// <summary>An earlier name for <see cref="PartitionPrimary"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="PartitionPrimary"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static Fault IsolatePrimary(TimeSpan? duration = null) => PartitionPrimary(duration);
 

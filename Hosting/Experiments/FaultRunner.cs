@@ -31,7 +31,7 @@ public sealed class FaultRunner
     public IReadOnlyList<string> DeposedPrimaries =>
         Topology.Controller.Description is { } description ? Topology.GetDeposedPrimaries(description) : [];
 
-    /// <summary>An earlier name for <see cref="DeposedPrimaries"/>.</summary>
+    /// <summary>Provided for backward compatibility. Use <see cref="DeposedPrimaries"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<string> DeposedMasters => DeposedPrimaries;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace RedisTopologies.Hosting.Experiments;
 
-/// <summary>Embeds the live page's timeline renderer, which draws an SVG when a browser opens the file, in a saved report.</summary>
+/// <summary>Embeds the live page's timeline script in a saved report. The script draws an SVG when the report is opened.</summary>
 internal static class TimelineSvg
 {
     /// <summary>The JSON conventions. The default encoder escapes angle brackets, so no text can end the enclosing element.</summary>

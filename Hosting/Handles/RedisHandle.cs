@@ -45,8 +45,8 @@ internal sealed class RedisHandle : IResourceAnnotation
     /// <summary>Gets a value indicating whether a call such as <c>PublishAsContainer</c> was made after the conversion.</summary>
     public bool HasNewPublishChoice => PublishChoice != _earlierPublishChoice;
 
-    /// <summary>Gets a value indicating whether the topology of a <c>RunAs...</c> method was given its own storage.</summary>
-    /// <remarks>This is how a user skips the import, because the resource must keep its own storage for publishing.</remarks>
+    /// <summary>Gets a value indicating whether the callback of a <c>RunAs...</c> method configured storage for the topology.</summary>
+    /// <remarks>In that case, the resource's data isn't imported, and its storage is used only for publishing.</remarks>
     public bool SkipsStorage => Topology.Settings.HasOwnStorage && LocalTopologies.Contains(Resource);
 
     /// <summary>Gets the annotations that were added by the AppHost's code rather than by <c>AddRedis</c>.</summary>
@@ -85,7 +85,7 @@ internal sealed class RedisHandle : IResourceAnnotation
         }
     }
 
-    /// <summary>Gives the <see cref="RedisResource"/> the topology's password, which Aspire's expressions for it contain.</summary>
+    /// <summary>Copies the topology's password to the <see cref="RedisResource"/>, which uses it in its URI.</summary>
     public void SharePassword()
     {
         var password = Topology.PasswordParameter;

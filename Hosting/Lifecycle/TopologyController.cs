@@ -211,7 +211,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
             TopologyMetrics.SendAsync(_plan.Resource, _services, () => Observer.Statistics, GetName, _logger, cancellationToken));
     }
 
-    /// <summary>Remembers the master of a new observation, and returns the observation in the terms that users see.</summary>
+    /// <summary>Records the observed master, and returns the observation with addresses replaced by node names.</summary>
     private TopologyDescription Record(TopologyDescription observed)
     {
         observed = _plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(observed) : observed;

@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.LivePage;
 
 /// <summary>Runs one experiment at a time, keeps the last result, and cancels an experiment that no page is watching.</summary>
 /// <param name="topologies">The topologies.</param>
-/// <param name="time">The clock.</param>
+/// <param name="time">The time provider.</param>
 /// <param name="isWatched">Returns whether a page is connected.</param>
 internal sealed class ExperimentSlot(IReadOnlyList<RunningTopology> topologies, TimeProvider time, Func<bool> isWatched)
 {

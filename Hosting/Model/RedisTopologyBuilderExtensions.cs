@@ -21,7 +21,7 @@ public static partial class RedisTopologyBuilderExtensions
     /// <summary>The Aspire configuration key that makes the AppHost wait for all of its resources to stop before it exits.</summary>
     private const string WaitForCleanup = "DcpPublisher:WaitForResourceCleanup";
 
-    /// <summary>Adds a topology of any type to the application, for running or for publishing.</summary>
+    /// <summary>Adds a topology resource to the application model in run mode or publish mode.</summary>
     private static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {

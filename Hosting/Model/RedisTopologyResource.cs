@@ -80,13 +80,13 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
 
     internal TopologySettings Settings { get; } = new();
 
-    /// <summary>Gets the shape of the topology, including the spare nodes that its settings ask for.</summary>
+    /// <summary>Gets the shape of the topology, including the configured spare nodes.</summary>
     internal TopologyShape Shape => DeclaredShape.WithSpares(Settings.SpareNodes ?? DeclaredShape.Spares);
 
     /// <summary>Gets the URI scheme of the <see cref="EndpointName"/> endpoint.</summary>
     internal string Scheme => Settings.Tls == true ? "rediss" : "redis";
 
-    /// <summary>Gets a reference to the endpoint that leads to the primary. It is allocated when the application starts.</summary>
+    /// <summary>Gets a reference to the endpoint that forwards to the primary. It is allocated when the application starts.</summary>
     internal EndpointReference PrimaryReference { get; } = PrimaryEndpoint.Declare(name);
 
     /// <summary>Gets the path of the directory that stores the temporary data of this run.</summary>
@@ -106,7 +106,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>Gets a value indicating whether the topology replaced an <c>AddRedis</c> resource.</summary>
     internal bool IsConverted => Handle is { IsReplaced: true };
 
-    /// <summary>Returns <see cref="NodesInModel"/> with the latest settings, for members that the AppHost can read at any time.</summary>
+    /// <summary>Copies any pending settings from the <see cref="Handle"/>, and returns <see cref="NodesInModel"/>.</summary>
     internal TopologyNodes? ReadNodesEarly()
     {
         if (NodesInModel is { Plan: null })

@@ -16,13 +16,13 @@ namespace RedisTopologies.Hosting.Observation;
 /// </remarks>
 internal sealed class TopologyObserver : IAsyncDisposable
 {
-    /// <summary>The time after which a node's reply is overdue. With the live page's polling interval, it is under 0.5 s.</summary>
+    /// <summary>The time after which a node's reply is overdue. It lets the live page show a silent node within 0.5 s.</summary>
     private static readonly TimeSpan OverdueAfter = TimeSpan.FromMilliseconds(300);
 
     /// <summary>The time for which a node's reply is reused. It is short, because lag is the difference between two replies.</summary>
     private static readonly TimeSpan NodeMaxAge = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The age at which the statistics are refreshed. They follow every second one of the watcher's polls.</summary>
+    /// <summary>The age at which the statistics are refreshed. With the watcher's interval, that is every two seconds.</summary>
     private static readonly TimeSpan StatisticsMaxAge = TimeSpan.FromSeconds(1.5);
 
     /// <summary>The time that a node has to report its statistics.</summary>
@@ -60,7 +60,7 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     public TopologyStatistics Statistics => _statistics.Latest ?? TopologyStatistics.None;
 
-    /// <summary>Gets the administrator that owns the connections.</summary>
+    /// <summary>Gets the topology administrator, whose node connections the observer uses.</summary>
     public INodeAdministrator Administrator => _administrator?.Value ?? throw new RedisAdministrationException("No node has started yet.");
 
     /// <summary>Supplies the administrator. It's created on first use, so that it doesn't retry nodes that haven't started yet.</summary>
@@ -80,7 +80,7 @@ internal sealed class TopologyObserver : IAsyncDisposable
         _description.PollAsync().WaitAsync(cancellationToken);
 
     /// <summary>Waits for the next description. If the topology isn't formed yet, this includes waiting until it is.</summary>
-    /// <param name="interval">The time after which the observer polls, unless another consumer has. It can be infinite.</param>
+    /// <param name="interval">The time after which the observer polls, if no other consumer has polled. It can be infinite.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
     public async Task<TopologyDescription> NextAsync(TimeSpan interval, CancellationToken cancellationToken)
     {

@@ -35,7 +35,7 @@ internal static class PortAssignment
                     + $"If you no longer need the data, delete {directory.Path}.");
         }
 
-        // Free ports are remembered, so that they don't change when the nodes are recreated.
+        // Cache the allocated ports so that they don't change when the nodes are recreated.
         NodePorts TakeFree(string node, int index)
         {
             if (!freePorts.TryGetValue(node, out var ports))
