@@ -54,6 +54,7 @@ internal static class ClusterPlan
                 : IsUnassigned(myself) ? $"{report.Endpoint} has neither slots nor a master"
                 : IsOrphan(report, reports) ? $"{report.Endpoint} is a replica of a lost master and has not been promoted yet"
                 : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not synchronized with its master yet"
+                : HasOutdatedEpoch(report, reports) ? $"{report.Endpoint} does not have its master's configuration epoch yet"
                 : null);
             if (problem is not null)
             {
@@ -299,6 +300,15 @@ internal static class ClusterPlan
         report.Myself?.MasterId is { } masterId
         && !reports.Any(other => other.Myself?.Id == masterId)
         && report.Nodes.Any(node => node.Id == masterId && node.Slots.Count > 0);
+
+    /// <summary>Returns whether a replica is unaware of its master's latest configuration epoch.</summary>
+    /// <remarks>
+    /// A master changes its epoch if that of a new node collides with it. If the master fails before its replica has heard of the change,
+    /// the other masters never vote for the replica.
+    /// </remarks>
+    private static bool HasOutdatedEpoch(ClusterNodeReport replica, IReadOnlyList<ClusterNodeReport> reports) => replica.Nodes
+        .Where(seen => seen.Id == replica.Myself!.MasterId)
+        .Any(seen => reports.Any(master => master.Myself?.Id == seen.Id && master.Myself.ConfigEpoch > seen.ConfigEpoch));
 
     /// <summary>Returns whether a node has no role yet. A master that is importing its first slot can already have keys.</summary>
     private static bool IsUnassigned(ClusterNode node) => node is { MasterId: null, Slots.Count: 0, OpenSlots.Count: 0 };

@@ -52,6 +52,16 @@ public sealed class ClusterPlanTests
         Assert.Null(ClusterPlan.GetPendingReason(reports));
     }
 
+    [Fact]
+    public void A_cluster_is_not_formed_until_each_replica_has_the_epoch_of_its_master()
+    {
+        ClusterNode[] old = [Line(1, slots: new SlotRange(0, 8191)), Line(2, slots: new SlotRange(8192, 16383)), Line(3, masterId: "id1")];
+        ClusterNode[] now = [old[0] with { ConfigEpoch = 4 }, .. old[1..]];
+
+        Assert.StartsWith("h:3 ", ClusterPlan.GetPendingReason([Report(1, now), Report(2, now), Report(3, old)]), StringComparison.Ordinal);
+        Assert.Null(ClusterPlan.GetPendingReason([Report(1, now), Report(2, old), Report(3, now)]));
+    }
+
     [Theory]
     [InlineData("127.0.0.2", 3, "h:1: CLUSTER REPLICATE id3")]
     [InlineData("127.0.0.3", 4, "h:1: CLUSTER REPLICATE id3")]
