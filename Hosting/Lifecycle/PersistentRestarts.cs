@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Lifecycle;
 /// When a node's configuration has changed, the orchestrator starts the new server without waiting for the old one to exit, so the first
 /// attempt can fail because the port is in use.
 /// </remarks>
-internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator preparation, AppHostServices services)
+internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator configurator, AppHostServices services)
 {
     private readonly HashSet<IRedisNodeResource> _restarted = [];
 
@@ -25,7 +25,16 @@ internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator pre
 
         foreach (var node in exited)
         {
-            await preparation.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await configurator.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DistributedApplicationException)
+            {
+                // The busy port has been logged. Formation continues when the user frees it and starts the node.
+                return false;
+            }
+
             var result = await services.Commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
                 .ConfigureAwait(false);
             if (!result.Success)

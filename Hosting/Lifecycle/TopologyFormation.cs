@@ -76,8 +76,8 @@ internal sealed class TopologyFormation(
     private async Task<bool> TryFormAsync(CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var exited = NodeStates.WaitForAnyExitAsync(notifications, plan, attempt.Token);
         var forming = observer.Administrator.FormAsync(attempt.Token);
+        var exited = NodeStates.WaitForAnyExitAsync(notifications, plan, attempt.Token);
         var isFormed = await Task.WhenAny(forming, exited).ConfigureAwait(false) == forming;
         await attempt.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(forming, exited).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

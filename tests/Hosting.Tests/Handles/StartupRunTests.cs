@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using RedisLib;
 using RedisTopologies.Hosting.Commands;
 using TestServers;
@@ -138,6 +140,33 @@ public sealed class StartupRunTests
         finally
         {
             Kill(processes);
+        }
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_persistent_server_whose_port_was_in_use_becomes_healthy_when_it_is_started_again()
+    {
+        using var directory = new TemporaryDirectory();
+        var name = $"c{Guid.NewGuid():N}"[..12];
+        var port = FreePorts.Next();
+        using var other = new TcpListener(IPAddress.Loopback, port);
+        other.Start();
+        await using var application = await TestApplication.BeginAsync(builder => builder.AddRedisServer(name)
+            .WithRuntime(RedisRuntime.Process).WithPorts(port).WithPersistentLifetime().WithDataDirectory(directory.Path));
+        await application.Notifications.WaitForResourceAsync(name, KnownResourceStates.FailedToStart, application.Deadline);
+
+        other.Stop();
+        var node = application.Resource<IRedisNodeResource>($"{name}-1");
+        await application.ExecuteAsync(node.Name, KnownResourceCommands.StartCommand);
+        await application.Notifications.WaitForResourceAsync(node.Name, KnownResourceStates.Running, application.Deadline);
+        try
+        {
+            await application.WaitUntilHealthyAsync(name);
+        }
+        finally
+        {
+            Kill([await ProcessIdAsync(application, node)]);
         }
     }
 
