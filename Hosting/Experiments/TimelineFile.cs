@@ -53,7 +53,8 @@ internal static class TimelineFile
     {
         var title = Escape($"{report.Topology}: {report.Fault}");
         var outcomes = report.Writes.GroupBy(write => write.Outcome, write => write.Id).OrderBy(ids => ids.Key).Select(ids =>
-            (string.Create(CultureInfo.InvariantCulture, $"{ids.Count()} {TimelineSvg.GetName(ids.Key)}"), WriteLedger.FormatRanges(ids)));
+            (string.Create(CultureInfo.InvariantCulture, $"{ids.Count()} {TimelineChart.GetName(ids.Key)}"),
+                WriteLedger.FormatRanges(ids)));
         var events = report.Events.Select(one =>
             (string.Create(CultureInfo.InvariantCulture, $"{report.ToSeconds(one.Time):0.00} s"), one.Description));
         var errors = report.Writes.Select(write => write.Error).OfType<string>().CountBy(error => error, StringComparer.Ordinal)
@@ -69,10 +70,10 @@ internal static class TimelineFile
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <meta http-equiv="Content-Security-Policy"
-                  content="default-src 'none'; style-src 'unsafe-inline'; script-src {TimelineSvg.ScriptSource}">
+                  content="default-src 'none'; style-src 'unsafe-inline'; script-src {TimelineChart.ScriptSource}">
             <title>{title}</title>
             <style>
-            {TimelineSvg.Css}
+            {TimelineChart.Css}
             {PageCss}
             </style>
             </head>
@@ -82,7 +83,7 @@ internal static class TimelineFile
             {string.Concat(findings.Concat(report.Warnings).Select(finding => $"<p class=\"finding\">{Escape(finding)}</p>"))}
             <h2>Timeline</h2>
             <p class="muted">{Escape(report.DescribeTimes())}</p>
-            {TimelineSvg.Render(report)}
+            {TimelineChart.Render(report)}
             {RenderTable("Write IDs by outcome", [.. outcomes])}
             {RenderTable("Events", [.. events])}
             {RenderTable("Writes with an unknown outcome", [.. unknown])}

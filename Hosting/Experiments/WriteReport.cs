@@ -122,7 +122,7 @@ public sealed record WriteReport
     public override string ToString()
     {
         var counts = Writes.CountBy(write => write.Outcome).OrderBy(count => count.Key)
-            .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Value} {TimelineSvg.GetName(count.Key)}"));
+            .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Value} {TimelineChart.GetName(count.Key)}"));
         return $"{Topology}, {Fault}: {string.Join(", ", counts.DefaultIfEmpty("no writes"))}; "
             + (FailedButApplied.Count is > 0 and var applied
                 ? string.Create(CultureInfo.InvariantCulture, $"{applied} failed but applied; ")

@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace RedisTopologies.Hosting.Experiments;
 
 /// <summary>Embeds the live page's timeline script in a saved report. The script draws an SVG when the report is opened.</summary>
-internal static class TimelineSvg
+internal static class TimelineChart
 {
     /// <summary>The JSON conventions. The default encoder escapes angle brackets, so no text can end the enclosing element.</summary>
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -39,7 +39,7 @@ internal static class TimelineSvg
     {
         foreach (var asset in assets)
         {
-            using var reader = new StreamReader(typeof(TimelineSvg).Assembly.GetManifestResourceStream($"LivePage/{asset}")!);
+            using var reader = new StreamReader(typeof(TimelineChart).Assembly.GetManifestResourceStream($"LivePage/{asset}")!);
             while (reader.ReadLine() is { } line)
             {
                 yield return line;
