@@ -18,7 +18,7 @@ public static class RedisTopologyHandleExtensions
     public static IResourceBuilder<RedisResource> AsRedis(this IResourceBuilder<RedisTopologyResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        var handle = builder.Resource.Handle ?? RedisConversion.CreateHandle(builder);
+        var handle = builder.Resource.Handle ?? CreateHandle(builder);
         return builder.ApplicationBuilder.CreateResourceBuilder(handle.Resource);
     }
 
@@ -42,5 +42,26 @@ public static class RedisTopologyHandleExtensions
                     + "builder.ExecutionContext.IsRunMode is true."
                 : $"{builder.Resource.Name} is a single Redis server. First call RunAsReplication, RunAsSentinel, RunAsCluster, "
                     + "RunAsRaft, WithReplication, WithSentinel, WithCluster or WithRaft."));
+    }
+
+    /// <summary>
+    /// Creates a <see cref="RedisResource"/> handle for a topology that was added directly rather than converted from <c>AddRedis</c>.
+    /// </summary>
+    private static RedisHandle CreateHandle(IResourceBuilder<RedisTopologyResource> topology)
+    {
+        // Call AddRedis, because persistence and module settings can't be read from a resource that it didn't create.
+        // Temporarily remove the topology from the model so that AddRedis can use its name.
+        var resources = topology.ApplicationBuilder.Resources;
+        var index = resources.IndexOf(topology.Resource);
+        resources.RemoveAt(index);
+        var password = topology.Resource.PasswordParameter ?? new ParameterResource("none", _ => string.Empty);
+        var redis = topology.ApplicationBuilder.AddRedis(
+            topology.Resource.Name, password: topology.ApplicationBuilder.CreateResourceBuilder(password));
+        resources.Remove(redis.Resource);
+        resources.Insert(index, topology.Resource);
+
+        var handle = topology.Resource.Handle = new RedisHandle(redis, topology, RedisDefaults.Read(redis.Resource), isReplaced: false);
+        handle.SharePassword();
+        return handle;
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Planning;
 
@@ -62,11 +63,13 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
             : Master;
 
     /// <summary>
-    /// Records an observation of the topology. Calls must be serialized and in chronological order, but other threads can read the state
-    /// concurrently.
+    /// Records an observation of the topology, and returns it with addresses replaced by node names. Calls must be serialized and in
+    /// chronological order, but other threads can read the state concurrently.
     /// </summary>
-    public void Observe(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names)
+    public TopologyDescription Record(TopologyDescription observed, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
+        var description = NodeStatus.ReplaceAddresses(plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(observed) : observed, names);
+
         // Record the RDB version only now that the nodes are running. An image that never started hasn't written any files.
         if (plan.Decision.IsContainer)
         {
@@ -82,6 +85,8 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
         {
             _state = _state.Update(description, names, time.GetElapsedTime(_start));
         }
+
+        return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
     }
 
     /// <summary>Saves the state for the next run if the data is persistent. A failure is logged, and the next call retries.</summary>

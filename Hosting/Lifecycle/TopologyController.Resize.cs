@@ -38,8 +38,4 @@ internal sealed partial class TopologyController
 
     /// <summary>Saves the current state and shows it in the dashboard, if the topology is formed.</summary>
     public Task PublishAsync() => Description is null ? Task.CompletedTask : Formed.PublishAsync(CancellationToken.None);
-
-    /// <summary>Returns the current data nodes. The master comes first, because that node is preferred when one has to be chosen.</summary>
-    private TopologyNode[] GetDataNodes(string? master) =>
-        [.. _plan.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == master).Select(ToTopologyNode)];
 }

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Aspire.Hosting.Eventing;
 using Microsoft.Extensions.Logging;
-using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
@@ -35,6 +34,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
     private readonly DashboardUpdater _dashboard;
     private readonly MasterTracker _masterTracker;
     private readonly NodeConfigurator _configurator;
+    private readonly SpecificationBuilder _specifications;
     private readonly AppHostServices _services;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
@@ -42,7 +42,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
     private readonly PrimaryRelay? _relay;
     private readonly FaultRelay? _faultRelay;
     private readonly TopologyWatcher _watcher;
-    private string? _firstMaster;
     private Task _runTask = Task.CompletedTask;
 
     public TopologyController(TopologyPlan plan, AppHostServices services)
@@ -56,7 +55,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time) { GetFaults = Faults.GetFaults };
         _masterTracker = new MasterTracker(plan, _logger, _time);
         _configurator = new NodeConfigurator(plan, _logger, _time);
-        Observer = new TopologyObserver(() => GetDataNodes(_firstMaster), Record, _time)
+        _specifications = new SpecificationBuilder(plan, _configurator, _masterTracker);
+        Observer = new TopologyObserver(_specifications.GetDataNodes, now => _masterTracker.Record(now, _dashboard.Names), _time)
         {
             MasterQuery = plan.Resource.LiveProfile.MasterQuery,
         };
@@ -164,7 +164,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard.SetEndpoints(_plan.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
         if (_plan is { IsPersistent: true, SavedState: not null } && !_plan.Resource.PersistsRoles)
         {
-            var specification = await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false);
+            var specification = await _specifications.BuildAsync(cancellationToken).ConfigureAwait(false);
             var master = await UnattendedFailover.FindPrimaryAsync(_plan, specification, cancellationToken).ConfigureAwait(false);
             _masterTracker.MasterAtStart = master is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : null;
         }
@@ -191,12 +191,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     private async Task FormAsync(CancellationToken cancellationToken)
     {
-        _firstMaster = _masterTracker.Master;
-        var specification = await CreateSpecificationAsync(cancellationToken).ConfigureAwait(false);
-
-        // The administrator gets no logger because connection failures are expected while servers start.
-        // Failures that matter are reported in the topology descriptions.
-        Observer.Start(() => (INodeAdministrator)TopologyAdministrator.Create(specification));
+        Observer.Start(await _specifications.BuildAsync(cancellationToken).ConfigureAwait(false));
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
         await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
@@ -209,15 +204,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         return Task.WhenAll(
             _watcher.RunAsync(cancellationToken),
             TopologyMetrics.SendAsync(_plan.Resource, _services, () => Observer.Statistics, GetName, _logger, cancellationToken));
-    }
-
-    /// <summary>Records the observed master, and returns the observation with addresses replaced by node names.</summary>
-    private TopologyDescription Record(TopologyDescription observed)
-    {
-        observed = _plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(observed) : observed;
-        observed = NodeStatus.ReplaceAddresses(observed, _dashboard.Names);
-        _masterTracker.Observe(observed, _dashboard.Names);
-        return _plan.Membership.IsRetired ? NodeStatus.AsRetired(observed) : observed;
     }
 
     private Task ShowFailureAsync(Exception failure)
@@ -242,25 +228,4 @@ internal sealed partial class TopologyController : IAsyncDisposable
                 failure);
         }
     }
-
-    private async Task<TopologySpecification> CreateSpecificationAsync(
-        CancellationToken cancellationToken) => _plan.Resource.CompleteSpecification(new()
-    {
-        Mode = _plan.Resource.Mode,
-
-        DataNodes = GetDataNodes(_masterTracker.Master),
-        LastInSync = GetEndpoints(_plan.SavedState?.InSync ?? []),
-        LastCurrent = _plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
-        Sentinels = [.. _plan.Sentinels.Select(ToTopologyNode)],
-        Tls = _plan.Tls?.Client,
-        ConnectTo = _configurator.GetDirectEndpoints(),
-        Masters = Math.Min(_plan.Membership.Masters, _plan.Members.Count),
-        Password = await _configurator.GetPasswordAsync(cancellationToken).ConfigureAwait(false),
-    });
-
-    /// <summary>Returns the endpoints of the named data nodes, ignoring names that are no longer in the topology.</summary>
-    private IReadOnlyList<RedisEndpoint> GetEndpoints(IReadOnlyList<string> names) =>
-        [.. _plan.DataNodes.Where(node => names.Contains(node.Name)).Select(GetEndpoint)];
-
-    private TopologyNode ToTopologyNode(IRedisNodeResource node) => new(GetEndpoint(node), _configurator.GetAddress(node).BusPort);
 }

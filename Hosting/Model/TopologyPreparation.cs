@@ -35,7 +35,7 @@ internal sealed class TopologyPreparation(
         foreach (var plan in plans)
         {
             var topology = topologies.Add(plan);
-            NodeStartup.Connect(topology);
+            TopologyStartup.ConnectNodes(topology);
             TopologyCommands.Add(builder, topology);
         }
 
@@ -63,8 +63,7 @@ internal sealed class TopologyPreparation(
     private static void StartWhenInitialized(IDistributedApplicationEventing eventing, RunningTopology topology, bool hasContainers)
     {
         var (resource, handle) = (topology.Resource, topology.Resource.Handle?.Resource);
-        var primary = PrimaryEndpoint.Allocate(topology.Plan, handle, hasContainers);
-        eventing.Subscribe<InitializeResourceEvent>(resource, (initialized, _) => topology.StartAsync(initialized, primary));
+        TopologyStartup.ConnectTopology(eventing, topology, PrimaryEndpoint.Allocate(topology.Plan, handle, hasContainers));
         if (handle is not null)
         {
             HandleReferences.AddConnectionProperties(handle, resource);

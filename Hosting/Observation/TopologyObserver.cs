@@ -63,6 +63,13 @@ internal sealed class TopologyObserver : IAsyncDisposable
     /// <summary>Gets the topology administrator, whose node connections the observer uses.</summary>
     public INodeAdministrator Administrator => _administrator?.Value ?? throw new RedisAdministrationException("No node has started yet.");
 
+    /// <summary>Starts observing the specified topology.</summary>
+    /// <remarks>
+    /// The administrator gets no logger, because connection failures are expected while servers start. Failures that matter are reported
+    /// in the descriptions.
+    /// </remarks>
+    public void Start(TopologySpecification specification) => Start(() => (INodeAdministrator)TopologyAdministrator.Create(specification));
+
     /// <summary>Supplies the administrator. It's created on first use, so that it doesn't retry nodes that haven't started yet.</summary>
     public void Start(Func<INodeAdministrator> createAdministrator) => _administrator = new(createAdministrator);
 

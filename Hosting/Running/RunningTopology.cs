@@ -1,7 +1,6 @@
 using RedisLib;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Relay;
 using RedisTopologies.Hosting.Resizing;
 
 namespace RedisTopologies.Hosting.Running;
@@ -29,14 +28,6 @@ internal sealed class RunningTopology : IAsyncDisposable
     public TopologyController Controller { get; }
 
     public TopologyResizer Resizer { get; }
-
-    /// <summary>Starts the nodes and forms the topology in the background, and then continues any unfinished resize.</summary>
-    public Task StartAsync(InitializeResourceEvent initialized, PrimaryEndpoint primary)
-    {
-        Controller.Start(initialized, primary);
-        Resizer.ResumePending();
-        return Task.CompletedTask;
-    }
 
     /// <summary>Returns the options with which RedisLib connects to the topology as an app would.</summary>
     public async Task<RedisOptions> GetClientOptionsAsync(CancellationToken cancellationToken)

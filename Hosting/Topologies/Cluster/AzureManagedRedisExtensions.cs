@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Aspire.Hosting;
@@ -30,7 +31,7 @@ public static partial class RedisTopologyBuilderExtensions
         IResourceBuilder<RedisTopologyResource> emulator = policy switch
         {
             AzureManagedRedisClusteringPolicy.OSSCluster => builder.AddRedisCluster(name, replicasPerMaster: 0),
-            AzureManagedRedisClusteringPolicy.EnterpriseCluster => Add(
+            AzureManagedRedisClusteringPolicy.EnterpriseCluster => TopologyRegistration.Add(
                 builder,
                 new RedisClusterResource(name, masters: 1, replicasPerMaster: 0) { Service = new($"{policy}", RedisMode.MasterReplica) }),
             AzureManagedRedisClusteringPolicy.NoCluster => builder.AddRedisServer(name),

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Model;
 
 namespace Aspire.Hosting;
 
@@ -23,8 +23,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int masters = 3, int replicasPerMaster = 1)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateClusterSize(masters, replicasPerMaster);
-        return Add(builder, new RedisClusterResource(name, masters, replicasPerMaster));
+        return TopologyRegistration.Add(builder, CreateCluster(name, masters, replicasPerMaster));
     }
 
     /// <summary>Runs an <c>AddRedis</c> resource as a Redis Cluster. Clients must support cluster mode.</summary>
@@ -39,8 +38,11 @@ public static partial class RedisTopologyBuilderExtensions
         this IResourceBuilder<RedisResource> builder,
         Action<IResourceBuilder<RedisClusterResource>>? configure = null,
         int masters = 3,
-        int replicasPerMaster = 1) =>
-        RedisConversion.Convert(builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+        int replicasPerMaster = 1)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return RedisConversion.Convert(builder, CreateCluster(builder.Resource.Name, masters, replicasPerMaster), configure);
+    }
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a Redis Cluster, with fault injection turned on.
@@ -60,14 +62,13 @@ public static partial class RedisTopologyBuilderExtensions
         int replicasPerMaster = 1)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateClusterSize(masters, replicasPerMaster);
-        return RedisConversion.RunAs(
-            builder, (application, name) => application.AddRedisCluster(name, masters, replicasPerMaster), configure);
+        return RedisConversion.RunAs(builder, CreateCluster(builder.Resource.Name, masters, replicasPerMaster), configure);
     }
 
-    private static void ValidateClusterSize(int masters, int replicasPerMaster)
+    private static RedisClusterResource CreateCluster(string name, int masters, int replicasPerMaster)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(masters, MinClusterMasters);
         ArgumentOutOfRangeException.ThrowIfNegative(replicasPerMaster);
+        return new(name, masters, replicasPerMaster);
     }
 }

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
@@ -27,12 +27,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int nodes = 3, int spareNodes = 0)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateRaftSize(nodes, spareNodes);
-        var group = new RedisRaftResource(name, nodes, spareNodes);
-        RaftNodeServer.Enable(group.Settings);
-        group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
-            builder, $"{name}-raft-secret", special: false);
-        return Add(builder, group);
+        return TopologyRegistration.Add(builder, CreateRaft(builder, name, nodes, spareNodes));
     }
 
     /// <summary>
@@ -50,8 +45,12 @@ public static partial class RedisTopologyBuilderExtensions
         this IResourceBuilder<RedisResource> builder,
         Action<IResourceBuilder<RedisRaftResource>>? configure = null,
         int nodes = 3,
-        int spareNodes = 0) =>
-        RedisConversion.Convert(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+        int spareNodes = 0)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var group = CreateRaft(builder.ApplicationBuilder, builder.Resource.Name, nodes, spareNodes);
+        return RedisConversion.Convert(builder, group, configure);
+    }
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a Raft group of RaftNode servers, with fault injection turned on.
@@ -71,13 +70,18 @@ public static partial class RedisTopologyBuilderExtensions
         int spareNodes = 0)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateRaftSize(nodes, spareNodes);
-        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisRaft(name, nodes, spareNodes), configure);
+        var group = CreateRaft(builder.ApplicationBuilder, builder.Resource.Name, nodes, spareNodes);
+        return RedisConversion.RunAs(builder, group, configure);
     }
 
-    private static void ValidateRaftSize(int nodes, int spareNodes)
+    private static RedisRaftResource CreateRaft(IDistributedApplicationBuilder builder, string name, int nodes, int spareNodes)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
         ArgumentOutOfRangeException.ThrowIfNegative(spareNodes);
+        var group = new RedisRaftResource(name, nodes, spareNodes);
+        RaftNodeServer.Enable(group.Settings);
+        group.SecretParameter = ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(
+            builder, $"{name}-raft-secret", special: false);
+        return group;
     }
 }

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Model;
 
 namespace Aspire.Hosting;
 
@@ -17,8 +17,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateReplicationSize(replicas);
-        return Add(builder, new RedisReplicationResource(name, replicas));
+        return TopologyRegistration.Add(builder, CreateReplication(name, replicas));
     }
 
     /// <summary>
@@ -34,8 +33,11 @@ public static partial class RedisTopologyBuilderExtensions
     public static IResourceBuilder<RedisResource> WithReplication(
         this IResourceBuilder<RedisResource> builder,
         Action<IResourceBuilder<RedisReplicationResource>>? configure = null,
-        int replicas = 2) =>
-        RedisConversion.Convert(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+        int replicas = 2)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return RedisConversion.Convert(builder, CreateReplication(builder.Resource.Name, replicas), configure);
+    }
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a master with replicas, with fault injection turned on.
@@ -53,9 +55,12 @@ public static partial class RedisTopologyBuilderExtensions
         int replicas = 2)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateReplicationSize(replicas);
-        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisReplication(name, replicas), configure);
+        return RedisConversion.RunAs(builder, CreateReplication(builder.Resource.Name, replicas), configure);
     }
 
-    private static void ValidateReplicationSize(int replicas) => ArgumentOutOfRangeException.ThrowIfNegative(replicas);
+    private static RedisReplicationResource CreateReplication(string name, int replicas)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(replicas);
+        return new(name, replicas);
+    }
 }

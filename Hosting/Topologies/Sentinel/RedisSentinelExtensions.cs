@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.Model;
 
 namespace Aspire.Hosting;
 
@@ -18,8 +18,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name, int replicas = 2, int sentinels = 3)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateSentinelSize(replicas, sentinels);
-        return Add(builder, new RedisSentinelResource(name, replicas, sentinels));
+        return TopologyRegistration.Add(builder, CreateSentinel(name, replicas, sentinels));
     }
 
     /// <summary>
@@ -36,8 +35,11 @@ public static partial class RedisTopologyBuilderExtensions
         this IResourceBuilder<RedisResource> builder,
         Action<IResourceBuilder<RedisSentinelResource>>? configure = null,
         int replicas = 2,
-        int sentinels = 3) =>
-        RedisConversion.Convert(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+        int sentinels = 3)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return RedisConversion.Convert(builder, CreateSentinel(builder.Resource.Name, replicas, sentinels), configure);
+    }
 
     /// <summary>
     /// Runs an <c>AddRedis</c> resource locally as a master with replicas and sentinels, with fault injection turned on.
@@ -57,13 +59,13 @@ public static partial class RedisTopologyBuilderExtensions
         int sentinels = 3)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        ValidateSentinelSize(replicas, sentinels);
-        return RedisConversion.RunAs(builder, (application, name) => application.AddRedisSentinel(name, replicas, sentinels), configure);
+        return RedisConversion.RunAs(builder, CreateSentinel(builder.Resource.Name, replicas, sentinels), configure);
     }
 
-    private static void ValidateSentinelSize(int replicas, int sentinels)
+    private static RedisSentinelResource CreateSentinel(string name, int replicas, int sentinels)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(replicas);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(sentinels);
+        return new(name, replicas, sentinels);
     }
 }

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Runtime;
 
 namespace Aspire.Hosting;
@@ -16,7 +17,7 @@ public static partial class RedisTopologyBuilderExtensions
         this IDistributedApplicationBuilder builder, [ResourceName] string name)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return Add(builder, new RedisServerResource(name));
+        return TopologyRegistration.Add(builder, new RedisServerResource(name));
     }
 
     /// <summary>
@@ -32,6 +33,6 @@ public static partial class RedisTopologyBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var server = new RaftNodeServerResource(name) { Settings = { Runtime = RedisRuntime.Process } };
         RaftNodeServer.Enable(server.Settings);
-        return Add(builder, server);
+        return TopologyRegistration.Add(builder, server);
     }
 }

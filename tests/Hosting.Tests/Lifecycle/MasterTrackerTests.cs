@@ -22,7 +22,7 @@ public sealed class MasterTrackerTests
             : EnsureNodes(builder.AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).Resource);
         var memory = new MasterTracker(topology.CreatePlan(), NullLogger.Instance, TimeProvider.System);
 
-        memory.Observe(
+        memory.Record(
             new TopologyDescription(mode, TopologyHealth.Degraded, [], [Second], [], [Master(First), Master(Second)]),
             new Dictionary<RedisEndpoint, string> { [First] = "cache-1", [Second] = "cache-2" });
 

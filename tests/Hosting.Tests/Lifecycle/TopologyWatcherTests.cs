@@ -30,7 +30,7 @@ public sealed class TopologyWatcherTests : IDisposable
         var time = new FastTime();
         var description = FakeAdministrator.Describe(First) with { Health = isCommand ? TopologyHealth.Healthy : TopologyHealth.Degraded };
         var administrator = new FakeAdministrator(() => Task.FromResult(description));
-        await using var observer = administrator.CreateObserver(time, observed => memory.Observe(observed, publisher.Names));
+        await using var observer = administrator.CreateObserver(time, observed => memory.Record(observed, publisher.Names));
         using var watcher = new TopologyWatcher(
             topology.CreatePlan(), observer, publisher, memory, application.ResourceNotifications, NullLogger.Instance, time);
         using var cancellation = new CancellationTokenSource();

@@ -55,7 +55,7 @@ public sealed class TopologyObserverTests
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1);
         var (running, paused) = (servers.DataNodes[0].Endpoint, servers.DataNodes[1].Endpoint);
         await using var observer = new TopologyObserver(() => servers.Specification.DataNodes, now => now, TimeProvider.System);
-        observer.Start(() => (INodeAdministrator)TopologyAdministrator.Create(servers.Specification));
+        observer.Start(servers.Specification);
         await Eventually.Is(async () => await observer.PollAsync(None) is not null && observer.Statistics.Nodes.Count == 2);
         await Eventually.Is(async () => await observer.PollNodeAsync(running, Eventually.DefaultDeadline, None) is
             { Response: NodeResponse.Replied } node && node.Info["connected_clients"] == "1");

@@ -66,7 +66,7 @@ public sealed class RdbCompatibilityTests : IDisposable
         memory.Save();
         Assert.NotEmpty(Containers("redis", "7.4").Resource.Nodes);
 
-        memory.Observe(
+        memory.Record(
             new TopologyDescription(first.Mode, TopologyHealth.Healthy, [], [], [], []), new Dictionary<RedisEndpoint, string>());
         memory.Save();
 

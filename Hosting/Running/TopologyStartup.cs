@@ -1,17 +1,31 @@
+using Aspire.Hosting.Eventing;
 using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Relay;
 
 namespace RedisTopologies.Hosting.Running;
 
-/// <summary>Makes the orchestrator ask the topology's controller for permission and a configuration each time a node starts.</summary>
-internal static class NodeStartup
+/// <summary>Connects a running topology to the points at which Aspire's orchestrator starts the topology and its nodes.</summary>
+internal static class TopologyStartup
 {
     /// <summary>
     /// The environment variable that holds a hash of a persistent node's configuration. Aspire restarts the node when the value changes.
     /// </summary>
     private const string FingerprintVariable = "REDIS_TOPOLOGIES_CONFIGURATION";
 
-    public static void Connect(RunningTopology topology)
+    /// <summary>
+    /// Starts the controller when Aspire initializes the topology's resource, and then continues any unfinished resize.
+    /// </summary>
+    public static void ConnectTopology(IDistributedApplicationEventing eventing, RunningTopology topology, PrimaryEndpoint primary) =>
+        eventing.Subscribe<InitializeResourceEvent>(topology.Resource, (initialized, _) =>
+        {
+            topology.Controller.Start(initialized, primary);
+            topology.Resizer.ResumePending();
+            return Task.CompletedTask;
+        });
+
+    /// <summary>Makes the orchestrator ask the controller for permission and a configuration each time a node starts.</summary>
+    public static void ConnectNodes(RunningTopology topology)
     {
         var (plan, controller) = (topology.Plan, topology.Controller);
         topology.Resource.NodesInModel?.Starting = async (node, cancellationToken) =>

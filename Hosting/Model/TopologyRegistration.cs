@@ -1,0 +1,70 @@
+using Aspire.Hosting.Lifecycle;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
+using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Forwarding;
+using RedisTopologies.Hosting.Handles;
+using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Runtime;
+
+namespace RedisTopologies.Hosting.Model;
+
+/// <summary>Adds topology resources to the application model, and registers the services that run or publish them.</summary>
+internal static class TopologyRegistration
+{
+    /// <summary>The Aspire configuration key that makes the AppHost wait for all of its resources to stop before it exits.</summary>
+    private const string WaitForCleanup = "DcpPublisher:WaitForResourceCleanup";
+
+    /// <summary>Adds a topology resource to the application model in run mode or publish mode.</summary>
+    public static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
+        where T : RedisTopologyResource
+    {
+        // Aspire runs subscribers in the order in which they're added. In run mode, TopologyPreparation follows this one.
+        builder.Services.TryAddEventingSubscriber<HandleCompletion>();
+        var resource = builder.ExecutionContext.IsPublishMode
+            ? PublishModeRegistration.Add(builder, topology)
+            : AddForRun(builder, topology);
+        OrleansProvider.SetToRedis(resource);
+        return resource;
+    }
+
+    private static IResourceBuilder<T> AddForRun<T>(IDistributedApplicationBuilder builder, T topology)
+        where T : RedisTopologyResource
+    {
+        // Wait for the nodes to stop on shutdown. Otherwise, the next run could start a server on data that is still in use.
+        builder.Configuration[WaitForCleanup] ??= "true";
+        topology.PasswordParameter =
+            ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
+        topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
+        topology.NodesInModel = new TopologyNodes(builder, topology);
+        AddServices(builder);
+        return builder.AddResource(topology)
+            .WithInitialState(new CustomResourceSnapshot
+            {
+                ResourceType = topology.GetType().Name.Replace("Resource", string.Empty, StringComparison.Ordinal),
+                State = KnownResourceStates.NotStarted,
+                Properties = [],
+            })
+            .WithIconName(topology.Icon)
+            .WithHealthCheck(TopologyHealthChecks.TopologyKey(topology.Name));
+    }
+
+    /// <summary>Registers the services that all topologies share in run mode, unless they're already registered.</summary>
+    private static void AddServices(IDistributedApplicationBuilder builder)
+    {
+        builder.Services.TryAddSingleton<AppHostServices>();
+        builder.Services.TryAddSingleton<RunningTopologies>();
+        builder.Services.TryAddSingleton<Gateway>();
+        builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IDistributedApplicationEventingSubscriber, TopologyPreparation>(
+            services => ActivatorUtilities.CreateInstance<TopologyPreparation>(services, builder)));
+        builder.Services.TryAddEventingSubscriber<DashboardPortCheck>();
+        builder.Services.AddHostedService<LivePageService>();
+        builder.Services.AddHealthChecks();
+        builder.Services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<IConfigureOptions<HealthCheckServiceOptions>, TopologyHealthChecks>());
+    }
+}
