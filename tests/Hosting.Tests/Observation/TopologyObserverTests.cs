@@ -1,3 +1,4 @@
+using Hosting.Tests.Lifecycle;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Observation;
@@ -77,6 +78,29 @@ public sealed class TopologyObserverTests
 
         await Eventually.Is(async () =>
             (await observer.PollNodeAsync(paused, Eventually.DefaultDeadline, None)).Response == NodeResponse.Replied);
+    }
+
+    [Fact]
+    public async Task A_node_is_silent_as_soon_as_its_reply_is_overdue()
+    {
+        await using var servers = await MasterReplicaServers.StartAsync(replicas: 0);
+        var (time, node) = (new ManualTime(), servers.DataNodes[0].Endpoint);
+        await using var observer = new TopologyObserver(() => servers.Specification.DataNodes, now => now, time);
+        observer.Start(servers.Specification);
+        await Eventually.Is(async () =>
+            (await observer.PollNodeAsync(node, Eventually.DefaultDeadline, None)).Response == NodeResponse.Replied);
+
+        servers.DataNodes[0].Pause();
+        try
+        {
+            _ = observer.PollNodeAsync(node, Eventually.DefaultDeadline, None);
+            time.Advance(TimeSpan.FromMilliseconds(400));
+            Assert.Equal(NodeResponse.Silent, observer.GetNode(node).Response);
+        }
+        finally
+        {
+            servers.DataNodes[0].Resume();
+        }
     }
 
     private Task<TopologyDescription> BeginPoll()

@@ -33,6 +33,17 @@ public sealed class LinkTimerTests
     }
 
     [Fact]
+    public async Task A_heartbeat_interval_can_be_longer_than_a_system_timer_supports()
+    {
+        await using var peer = new ScriptedPeer(ServeAsync);
+        await using var connection = new NodeConnection(new() { Endpoint = peer.Endpoint, HeartbeatInterval = TimeSpan.MaxValue });
+        await connection.WaitUntilConnectedAsync();
+        _mayReply.SetResult();
+
+        Assert.Equal("v", (await connection.ExecuteAsync(RedisCommand.Create("GET", "k"))).AsString());
+    }
+
+    [Fact]
     public async Task A_push_message_arrives_while_a_continuation_blocks_the_reader_and_no_command_is_in_flight()
     {
         using var release = new ManualResetEventSlim();
