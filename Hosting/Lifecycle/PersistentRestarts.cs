@@ -23,26 +23,24 @@ internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator con
             return false;
         }
 
-        foreach (var node in exited)
-        {
-            try
-            {
-                await configurator.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
-            }
-            catch (DistributedApplicationException)
-            {
-                // The busy port has been logged. Formation continues when the user frees it and starts the node.
-                return false;
-            }
+        var results = await Task.WhenAll(exited.Select(node => TryStartAsync(node, cancellationToken))).ConfigureAwait(false);
+        return results.All(hasStarted => hasStarted);
+    }
 
-            var result = await services.Commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
-                .ConfigureAwait(false);
-            if (!result.Success)
-            {
-                return false;
-            }
+    private async Task<bool> TryStartAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await configurator.WaitForPortsAsync(node, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DistributedApplicationException)
+        {
+            // The busy port has been logged. Formation continues when the user frees it and starts the node.
+            return false;
         }
 
-        return true;
+        var result = await services.Commands.ExecuteCommandAsync(node, KnownResourceCommands.StartCommand, cancellationToken)
+            .ConfigureAwait(false);
+        return result.Success;
     }
 }

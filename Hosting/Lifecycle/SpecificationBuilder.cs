@@ -9,7 +9,7 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
 {
     private string? _preferredMaster;
 
-    /// <summary>Returns the specification of the topology, in which the last known master is the preferred one.</summary>
+    /// <summary>Makes the last known master the preferred one, and returns the specification of the topology.</summary>
     public async Task<TopologySpecification> BuildAsync(CancellationToken cancellationToken)
     {
         _preferredMaster = masterTracker.Master;

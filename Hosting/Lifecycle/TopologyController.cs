@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Aspire.Hosting.Eventing;
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Observation;
 using RedisTopologies.Hosting.Planning;
@@ -179,6 +178,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
             StartGate.Request();
         }
 
+        // When the gate opens, the orchestrator starts the nodes, and each gets its configuration from this controller.
         await StartGate.OpenAsync(PrepareAsync, ShowFailureAsync, cancellationToken).ConfigureAwait(false);
 
         async Task PrepareAsync()

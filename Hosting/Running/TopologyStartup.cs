@@ -28,6 +28,8 @@ internal static class TopologyStartup
     public static void ConnectNodes(RunningTopology topology)
     {
         var (plan, controller) = (topology.Plan, topology.Controller);
+
+        // This is each node's first handler for BeforeResourceStartedEvent.
         topology.Resource.NodesInModel?.Starting = async (node, cancellationToken) =>
         {
             await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);

@@ -159,9 +159,9 @@ public sealed class StartupRunTests
         other.Stop();
         var node = application.Resource<IRedisNodeResource>($"{name}-1");
         await application.ExecuteAsync(node.Name, KnownResourceCommands.StartCommand);
-        await application.Notifications.WaitForResourceAsync(node.Name, KnownResourceStates.Running, application.Deadline);
         try
         {
+            await application.Notifications.WaitForResourceAsync(name, KnownResourceStates.Running, application.Deadline);
             await application.WaitUntilHealthyAsync(name);
         }
         finally
