@@ -71,6 +71,8 @@ promote_last() {
       ;;
   esac >/dev/null
   eventually "the promotion of $last" is_master "$last"
+  # After a manual failover, the new master resumes its role in a restart only if its script has noticed the promotion.
+  [ "$topology" != master-replica ] || eventually "the record of $last's role" grep -qx "$last" "$world/$last/data/master"
 }
 knows_priority() { ask sentinel-sentinel-1 -p 26379 sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -qx 1; }
 is_master() { [ "$(master)" = "$1" ]; }
