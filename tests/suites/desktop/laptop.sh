@@ -83,7 +83,8 @@ start_engine() {
     podman-local) ln -s /opt/engines/podman /run/bin/podman ;;
     docker)
       ln -s /opt/engines/docker /run/bin/docker
-      dev /usr/share/docker.io/contrib/dockerd-rootless.sh >/run/engine.log 2>&1 &
+      # A rootless engine can't see the host's routes. With the default pools, its 19th network would contain the laptop's address.
+      dev /usr/share/docker.io/contrib/dockerd-rootless.sh --default-address-pool base=172.18.0.0/16,size=24 >/run/engine.log 2>&1 &
       ;;
   esac
   local deadline=$((SECONDS + 60))
