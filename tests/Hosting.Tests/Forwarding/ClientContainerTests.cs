@@ -221,7 +221,9 @@ public sealed class ClientContainerTests
             // The count can grow by two, because the orchestrator may repeat the start of a container that exits quickly.
             var before = (await redis.ReadAsync($"key:{Keys}")).Text;
             await application.ExecuteAsync("app", KnownResourceCommands.StartCommand);
-            await Eventually.Is(async () => (await redis.ReadAsync($"key:{Keys}")).Text != before, Timeout);
+            var failure = await Record.ExceptionAsync(
+                () => Eventually.Is(async () => (await redis.ReadAsync($"key:{Keys}")).Text != before, Timeout));
+            Assert.True(failure is null, $"After start {start + 1}: {failure?.Message}\n{application.Report}");
             await AssertSucceedsAsync(application, "app");
         }
     }
