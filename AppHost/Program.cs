@@ -1,6 +1,6 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
-// One call turns Aspire's single Redis server into a topology. To leave what you publish unchanged, use RunAsSentinel and so on.
+// One call turns Aspire's single Redis server into a topology. To use it only for local runs, call a RunAs method instead.
 IEnumerable<IResourceBuilder<RedisResource>> topologies =
 [
     builder.AddRedis("master-replica").WithReplication(),

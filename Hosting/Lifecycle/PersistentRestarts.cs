@@ -35,7 +35,7 @@ internal sealed class PersistentRestarts(TopologyPlan plan, NodeConfigurator con
         }
         catch (DistributedApplicationException)
         {
-            // The busy port has been logged. Formation continues when the user frees it and starts the node.
+            // Don't rethrow. The error is already logged, and formation resumes when the user frees the port and starts the node.
             return false;
         }
 

@@ -4,12 +4,12 @@ using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Lifecycle;
 
-/// <summary>Describes a planned topology to RedisLib's administrator.</summary>
+/// <summary>Builds the <see cref="TopologySpecification"/> that RedisLib needs to administer a topology.</summary>
 internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator configurator, MasterTracker masterTracker)
 {
     private string? _preferredMaster;
 
-    /// <summary>Makes the last known master the preferred one, and returns the specification of the topology.</summary>
+    /// <summary>Builds the specification, and saves the last known master for <see cref="GetDataNodes"/>.</summary>
     public async Task<TopologySpecification> BuildAsync(CancellationToken cancellationToken)
     {
         _preferredMaster = masterTracker.Master;
@@ -27,7 +27,7 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
         });
     }
 
-    /// <summary>Returns the current data nodes, starting with the preferred master.</summary>
+    /// <summary>Returns the current data nodes. The saved master comes first, because formation prefers the first node.</summary>
     public IReadOnlyList<TopologyNode> GetDataNodes() =>
         [.. plan.Members.Where(node => !node.IsSentinel).OrderByDescending(node => node.Name == _preferredMaster).Select(ToTopologyNode)];
 

@@ -106,7 +106,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>Gets a value indicating whether the topology replaced an <c>AddRedis</c> resource.</summary>
     internal bool IsConverted => Handle is { IsReplaced: true };
 
-    /// <summary>Copies any pending settings from the <see cref="Handle"/>, and returns <see cref="NodesInModel"/>.</summary>
+    /// <summary>Returns <see cref="NodesInModel"/> after applying the latest settings of the <c>AddRedis</c> resource.</summary>
     internal TopologyNodes? ReadNodesEarly()
     {
         if (NodesInModel is { Plan: null })

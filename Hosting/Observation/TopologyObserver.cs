@@ -60,13 +60,13 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     public TopologyStatistics Statistics => _statistics.Latest ?? TopologyStatistics.None;
 
-    /// <summary>Gets the topology administrator, whose node connections the observer uses.</summary>
+    /// <summary>Gets the topology administrator. The observer polls the nodes over its connections.</summary>
     public INodeAdministrator Administrator => _administrator?.Value ?? throw new RedisAdministrationException("No node has started yet.");
 
     /// <summary>Starts observing the specified topology.</summary>
     /// <remarks>
-    /// The administrator gets no logger, because connection failures are expected while servers start. Failures that matter are reported
-    /// in the descriptions.
+    /// Connection failures aren't logged, because they're expected while servers start. An unreachable node is reported in
+    /// <see cref="Description"/> instead.
     /// </remarks>
     public void Start(TopologySpecification specification) => Start(() => (INodeAdministrator)TopologyAdministrator.Create(specification));
 

@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Relay;
 
 namespace RedisTopologies.Hosting.Running;
 
-/// <summary>Connects a running topology to the points at which Aspire's orchestrator starts the topology and its nodes.</summary>
+/// <summary>Registers the callbacks that run when Aspire starts a topology or one of its nodes.</summary>
 internal static class TopologyStartup
 {
     /// <summary>
@@ -24,12 +24,12 @@ internal static class TopologyStartup
             return Task.CompletedTask;
         });
 
-    /// <summary>Makes the orchestrator ask the controller for permission and a configuration each time a node starts.</summary>
+    /// <summary>Registers the callbacks that wait for the topology's dependencies and configure a node each time it starts.</summary>
     public static void ConnectNodes(RunningTopology topology)
     {
         var (plan, controller) = (topology.Plan, topology.Controller);
 
-        // This is each node's first handler for BeforeResourceStartedEvent.
+        // Prepare each node in its BeforeResourceStartedEvent, before the AppHost's own handlers for the node run.
         topology.Resource.NodesInModel?.Starting = async (node, cancellationToken) =>
         {
             await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);

@@ -303,8 +303,8 @@ internal static class ClusterPlan
 
     /// <summary>Returns whether a replica is unaware of its master's latest configuration epoch.</summary>
     /// <remarks>
-    /// A master changes its epoch if that of a new node collides with it. If the master fails before its replica has heard of the change,
-    /// the other masters never vote for the replica.
+    /// A master can change its epoch to resolve a collision with a new node. If it fails before its replica receives the new epoch, the
+    /// other masters reject the replica's failover requests.
     /// </remarks>
     private static bool HasOutdatedEpoch(ClusterNodeReport replica, IReadOnlyList<ClusterNodeReport> reports) => replica.Nodes
         .Where(seen => seen.Id == replica.Myself!.MasterId)

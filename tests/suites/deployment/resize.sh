@@ -71,7 +71,7 @@ promote_last() {
       ;;
   esac >/dev/null
   eventually "the promotion of $last" is_master "$last"
-  # After a manual failover, the new master resumes its role in a restart only if its script has noticed the promotion.
+  # Wait until the new master has saved its role. Otherwise, it would restart as a replica after the crash.
   [ "$topology" != master-replica ] || eventually "the record of $last's role" grep -qx "$last" "$world/$last/data/master"
 }
 knows_priority() { ask sentinel-sentinel-1 -p 26379 sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -qx 1; }
