@@ -22,7 +22,7 @@ internal sealed record NodeStatistics(long Keys, long Memory, long Operations, l
     {
         var isReplica = info.GetValueOrDefault("role") == "slave";
         return new NodeStatistics(
-            info.Where(field => field.Key.StartsWith("db", StringComparison.Ordinal)).Sum(database => ParseKeyCount(database.Value)),
+            info.GetKeyCounts().Sum(database => database.Keys),
             GetNumber(info, "used_memory"),
             GetNumber(info, "instantaneous_ops_per_sec"),
             GetNumber(info, isReplica ? "slave_repl_offset" : "master_repl_offset"),
@@ -33,10 +33,6 @@ internal sealed record NodeStatistics(long Keys, long Memory, long Operations, l
             CachedKeys = GetNumber(info, "tracking_total_keys"),
         };
     }
-
-    /// <summary>Parses the key count from a keyspace entry such as <c>keys=12,expires=0,avg_ttl=0</c>.</summary>
-    private static long ParseKeyCount(string database) =>
-        long.TryParse(database.Split('=', ',').ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var keys) ? keys : 0;
 
     private static long GetNumber(IReadOnlyDictionary<string, string> info, string field) =>
         long.TryParse(info.GetValueOrDefault(field), CultureInfo.InvariantCulture, out var number) ? number : 0;

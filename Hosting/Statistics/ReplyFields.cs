@@ -1,3 +1,4 @@
+using System.Globalization;
 using RedisLib;
 using RedisLib.Resp;
 
@@ -12,6 +13,12 @@ internal static class ReplyFields
         .Select(line => line.Split(':', 2))
         .Where(parts => parts.Length == 2)
         .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
+
+    /// <summary>Returns the number of keys in each database, from <c>INFO</c> fields such as <c>db0:keys=12,expires=0</c>.</summary>
+    /// <remarks>In Redis 8, other fields also start with the name of a database, such as <c>db0_distrib_strings_sizes</c>.</remarks>
+    public static IEnumerable<(string Database, long Keys)> GetKeyCounts(this IReadOnlyDictionary<string, string> info) =>
+        info.Where(field => field.Key is ['d', 'b', ..] && field.Value.StartsWith("keys=", StringComparison.Ordinal))
+            .Select(field => (field.Key[2..], long.Parse(field.Value.Split('=', ',')[1], CultureInfo.InvariantCulture)));
 
     /// <summary>Converts a map reply into a dictionary. RESP2 sends maps as flat arrays.</summary>
     public static IReadOnlyDictionary<string, string> ParseMap(RespValue reply) =>

@@ -139,7 +139,7 @@ internal sealed class DrillServers(RunningTopology topology)
     {
         List<(byte[] Key, bool IsVolatile)> keys = [];
         var info = await GetInfoAsync(Primaries[0], cancellationToken).ConfigureAwait(false);
-        foreach (var database in info.Keys.Where(field => field is ['d', 'b', >= '0' and <= '9', ..]).Select(field => field[2..]))
+        foreach (var (database, _) in info.GetKeyCounts())
         {
             for (string? cursor = null; cursor != "0" && keys.Count < MaxSampledKeys;)
             {

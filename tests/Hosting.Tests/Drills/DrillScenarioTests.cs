@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using RedisLib;
 using RedisLib.Connections;
+using RedisLib.IntegrationTests;
 using RedisTopologies;
 
 namespace Hosting.Tests.Drills;
@@ -65,11 +66,33 @@ public sealed class DrillScenarioTests
     [InlineData(RedisMode.Raft, 6)]
     [InlineData(null, 7)]
     [Trait("Tier", "Nightly")]
-    public async Task RedisLib_passes_every_scenario_that_applies_to_a_topology(RedisMode? mode, int scenarios)
+    public Task RedisLib_passes_every_scenario_that_applies_to_a_topology(RedisMode? mode, int scenarios) => AssertRedisLibPassesAsync(
+        scenarios,
+        builder => (mode is { } known ? TestTopologies.Add(builder, known) : builder.AddAzureManagedRedisEmulator("cache"))
+            .WithSpareNodes(1));
+
+    [Fact]
+    [Trait("Tier", "Nightly")]
+    public Task Every_scenario_works_on_RaftNode() => AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithRaftNode());
+
+    [ServerFact(CurrentServers.Redis)]
+    [Trait("Tier", "Nightly")]
+    public Task Every_scenario_works_on_the_current_Redis() =>
+        AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
+
+    [ServerFact(CurrentServers.Valkey)]
+    [Trait("Tier", "Nightly")]
+    public Task Every_scenario_works_on_the_current_Valkey() =>
+        AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
+
+    private static IResourceBuilder<RedisTopologyResource> AddServer(IDistributedApplicationBuilder builder) =>
+        builder.AddRedis("cache").WithFaultInjection().AsTopology();
+
+    private static async Task AssertRedisLibPassesAsync(
+        int scenarios, Func<IDistributedApplicationBuilder, IResourceBuilder<RedisTopologyResource>> add)
     {
-        await using var application = await RedisTopologies.Testing.TestApplication.StartAsync(builder =>
-            (mode is { } known ? TestTopologies.Add(builder, known) : builder.AddAzureManagedRedisEmulator("cache"))
-                .WithRuntime(RedisRuntime.Process).WithSpareNodes(1).WithFaultInjection());
+        await using var application = await RedisTopologies.Testing.TestApplication.StartAsync(
+            builder => add(builder).WithRuntime(RedisRuntime.Process).WithFaultInjection());
         var cache = application.Topology("cache");
         await using var redis = RedisConnection.Create(cache.Options);
 

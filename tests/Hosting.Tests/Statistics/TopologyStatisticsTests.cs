@@ -13,7 +13,7 @@ public sealed class TopologyStatisticsTests
         [Master] = NodeStatistics.Read(new Dictionary<string, string>
         {
             ["role"] = "master", ["master_repl_offset"] = "5000", ["used_memory"] = "1234567", ["instantaneous_ops_per_sec"] = "12345",
-            ["db0"] = "keys=1200,expires=3,avg_ttl=0", ["db1"] = "keys=34,expires=0,avg_ttl=0",
+            ["db0"] = "keys=1200,expires=3,avg_ttl=0", ["db1"] = "keys=34,expires=0,avg_ttl=0", ["db1_distrib_strings_sizes"] = "2=34",
         }),
         [Replica] = NodeStatistics.Read(new Dictionary<string, string>
         {
