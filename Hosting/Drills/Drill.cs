@@ -32,6 +32,11 @@ internal sealed class Drill(RunningTopology topology, DrillOptions options, IRea
     {
         try
         {
+            foreach (var name in AppFinder.FindOmitted(topology, apps))
+            {
+                results.Warn($"{name} references {topology.Name}, but isn't part of the drill, because it wasn't running.");
+            }
+
             results.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");
             await _session.RunAsync(RunScenariosAsync, () => results.Begin("Restoring the apps."), cancellationToken).ConfigureAwait(false);
         }

@@ -3,7 +3,6 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Reports;
-using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills;
@@ -44,68 +43,54 @@ internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, stri
     /// <exception cref="DistributedApplicationException">The options are invalid, or a drill can't start now.</exception>
     public async Task<Task<DrillReport>> StartAsync(Action<DrillOptions>? configure, ILogger logger, CancellationToken cancellationToken)
     {
-        IResource[] own = [topology.Resource], reserved = [];
-        slots.Reserve(own);
-        try
+        slots.ThrowIfReserved(topology.Resource);
+        var options = new DrillOptions();
+        topology.Resource.Annotations.OfType<DrillAnnotation>().ToList().ForEach(annotation => annotation.Configure(options));
+        configure?.Invoke(options);
+        if (Obstacle is { } obstacle)
         {
-            var options = new DrillOptions();
-            topology.Resource.Annotations.OfType<DrillAnnotation>().ToList().ForEach(annotation => annotation.Configure(options));
-            configure?.Invoke(options);
-            if (Obstacle is { } obstacle)
-            {
-                throw new DistributedApplicationException(obstacle);
-            }
-
-            var client = RequestLoop.CreateClient();
-            var apps = await AppFinder.FindAsync(topology, options, client, appHostDirectory, cancellationToken).ConfigureAwait(false);
-            var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
-            var results = new DrillResults(topology, options, apps, text =>
-            {
-                HostingLog.DrillProgress(logger, text);
-                progress.Report(text);
-            });
-            IResource[] resources = [.. apps.Select(app => app.Resource).OfType<IResource>()];
-            slots.Reserve(resources);
-            (reserved, _canceled, _running) = (resources, new(TaskCreationOptions.RunContinuationsAsynchronously), results);
-            return Task.Run(
-                async () =>
-                {
-                    using (client)
-                    {
-                        try
-                        {
-                            return _last = await RunAsync(options, apps, results, cancellationToken).ConfigureAwait(false);
-                        }
-                        finally
-                        {
-                            _running = null;
-                            await progress.DisposeAsync().ConfigureAwait(false);
-                            slots.Release([.. own, .. reserved]);
-                        }
-                    }
-                },
-                CancellationToken.None);
+            throw new DistributedApplicationException(obstacle);
         }
-        catch
+
+        var apps = await AppFinder.FindAsync(topology, options, appHostDirectory, cancellationToken).ConfigureAwait(false);
+        var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
+        var results = new DrillResults(topology, options, apps, text =>
         {
-            slots.Release([.. own, .. reserved]);
-            throw;
+            HostingLog.DrillProgress(logger, text);
+            progress.Report(text);
+        });
+        var reservation = slots.Reserve([topology.Resource, .. apps.Select(app => app.Resource).OfType<IResource>()]);
+        (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), results);
+        return Task.Run(RunAsync, CancellationToken.None);
+
+        async Task<DrillReport> RunAsync()
+        {
+            using var reserved = reservation;
+            await using var shown = progress.ConfigureAwait(false);
+            try
+            {
+                await RunUntilCanceledAsync(new Drill(topology, options, apps, results), cancellationToken).ConfigureAwait(false);
+                var report = results.GetReport(hasEnded: true);
+                return _last = ReportFiles.Save(report, options.ReportDirectory, topology.Services.Time.GetLocalNow());
+            }
+            finally
+            {
+                _running = null;
+            }
         }
     }
 
     /// <summary>Cancels the running drill, without waiting for the apps to be restored. Returns false if there is none.</summary>
     public bool Cancel() => IsRunning && (_canceled.TrySetResult() || IsRunning);
 
-    private async Task<DrillReport> RunAsync(
-        DrillOptions options, IReadOnlyList<DrilledApp> apps, DrillResults results, CancellationToken cancellationToken)
+    private async Task RunUntilCanceledAsync(Drill drill, CancellationToken cancellationToken)
     {
         var shutdown = topology.Services.Lifetime.ApplicationStopping;
         using var canceled = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, shutdown);
-        var drill = new Drill(topology, options, apps, results).RunAsync(canceled.Token);
-        await Task.WhenAny(drill, _canceled.Task).ConfigureAwait(false);
+        var running = drill.RunAsync(canceled.Token);
+        await Task.WhenAny(running, _canceled.Task).ConfigureAwait(false);
         await canceled.CancelAsync().ConfigureAwait(false);
-        await drill.ConfigureAwait(false);
-        return ReportFiles.Save(results.GetReport(hasEnded: true), options.ReportDirectory, topology.Services.Time.GetLocalNow());
+        await running.ConfigureAwait(false);
     }
 }
 

@@ -18,8 +18,20 @@ internal sealed class DrillSlots
     }
 
     /// <summary>Reserves resources, so that two drills can't restart the same app and a migration can't move a drill's copy.</summary>
+    /// <returns>An object that releases the resources when it's disposed.</returns>
     /// <exception cref="DistributedApplicationException">A resource is already reserved.</exception>
-    public void Reserve(IResource[] resources)
+    public IDisposable Reserve(IResource[] resources)
+    {
+        lock (_gate)
+        {
+            ThrowIfReserved(resources);
+            _reserved.UnionWith(resources);
+            return new Reservation(this, resources);
+        }
+    }
+
+    /// <exception cref="DistributedApplicationException">A resource is reserved.</exception>
+    public void ThrowIfReserved(params IResource[] resources)
     {
         lock (_gate)
         {
@@ -28,16 +40,17 @@ internal sealed class DrillSlots
                 throw new DistributedApplicationException(
                     $"A drill or a migration that involves {busy.Name} is running. Wait for it to end, or cancel it.");
             }
-
-            _reserved.UnionWith(resources);
         }
     }
 
-    public void Release(IResource[] resources)
+    private sealed class Reservation(DrillSlots slots, IResource[] resources) : IDisposable
     {
-        lock (_gate)
+        public void Dispose()
         {
-            _reserved.ExceptWith(resources);
+            lock (slots._gate)
+            {
+                slots._reserved.ExceptWith(resources);
+            }
         }
     }
 }

@@ -76,11 +76,9 @@ internal sealed class HostedMigration(
             return CommandResults.Failure($"A migration is already in progress. See the details and console log of {Target.Name}.");
         }
 
-        IResource[] reserved = [];
         try
         {
-            drills.Reserve([source, Target]);
-            reserved = [source, Target];
+            using var reservation = drills.Reserve([source, Target]);
             var progress = new ProgressProperty(topology.Services.Notifications, Target, ProgressName, "Migration");
             await using var shown = progress.ConfigureAwait(false);
             var run = await OpenAsync(context, from ?? await FindUnfinishedSourceAsync(context).ConfigureAwait(false), progress)
@@ -95,7 +93,6 @@ internal sealed class HostedMigration(
         }
         finally
         {
-            drills.Release(reserved);
             Volatile.Write(ref _isRunning, false);
         }
     }

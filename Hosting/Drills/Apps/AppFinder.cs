@@ -12,7 +12,7 @@ internal static class AppFinder
     /// <summary>Returns the apps, each with its requests.</summary>
     /// <exception cref="DistributedApplicationException">There is no app, or the options name something that doesn't exist.</exception>
     public static async Task<IReadOnlyList<DrilledApp>> FindAsync(
-        RunningTopology topology, DrillOptions options, HttpClient client, string appHostDirectory, CancellationToken cancellationToken)
+        RunningTopology topology, DrillOptions options, string appHostDirectory, CancellationToken cancellationToken)
     {
         var services = topology.Services;
         Dictionary<IResource, IReadOnlySet<string>> references = [];
@@ -35,7 +35,7 @@ internal static class AppFinder
             app.Requests.AddRange(requests[app.Resource!].GroupBy(request => request.Label, StringComparer.Ordinal).SelectMany(same =>
                 same.Select((request, index) => new RequestLoop(
                     index == 0 ? request.Label : $"{request.Label} ({index + 1})",
-                    token => RequestLoop.SendAsync(client, request.CreateMessage(origin!, services.Time), token)))));
+                    token => RequestLoop.SendAsync(request.CreateMessage(origin!, services.Time), token)))));
         }
 
         if (options.Traffic is { } traffic)
@@ -52,6 +52,13 @@ internal static class AppFinder
                     $"No running resource references {topology.Name}. Call WithReference on your app, and wait until the app has started.")
             : apps;
     }
+
+    /// <summary>Returns the names of the resources that reference the topology, but weren't running when the apps were found.</summary>
+    public static IEnumerable<string> FindOmitted(RunningTopology topology, IReadOnlyList<DrilledApp> apps) =>
+        topology.Services.Model.Resources.Where(IsApp).Except(apps.Select(app => app.Resource).OfType<IResource>())
+            .Where(resource => resource.Annotations.OfType<ResourceRelationshipAnnotation>()
+                .Any(relationship => relationship.Type == "Reference" && relationship.Resource.Name == topology.Name))
+            .Select(resource => resource.Name);
 
     private static async Task<string> CallAsync(Func<CancellationToken, Task> traffic, CancellationToken cancellationToken)
     {

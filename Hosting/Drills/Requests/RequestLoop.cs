@@ -18,15 +18,9 @@ internal sealed class RequestLoop(string label, Func<CancellationToken, Task<str
     /// <summary>The timeout of a request. It also limits the number of requests that run at once.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentQueue<RequestResult> _completed = [];
-    private readonly ConcurrentDictionary<TimeSpan, bool> _running = [];
-
-    public string Label => label;
-
-    /// <summary>Creates a client for the application's own endpoints.</summary>
     [SuppressMessage("Security", "CA5359", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
     [SuppressMessage("Security", "MA0039", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
-    public static HttpClient CreateClient() => new(new SocketsHttpHandler
+    private static readonly HttpClient Client = new(new SocketsHttpHandler
     {
         UseProxy = false,
         UseCookies = false,
@@ -34,12 +28,17 @@ internal sealed class RequestLoop(string label, Func<CancellationToken, Task<str
         SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
     });
 
+    private readonly ConcurrentQueue<RequestResult> _completed = [];
+    private readonly ConcurrentDictionary<TimeSpan, bool> _running = [];
+
+    public string Label => label;
+
     /// <summary>Sends an HTTP request, discards the body of the response, and returns the status code.</summary>
-    public static async Task<string> SendAsync(HttpClient client, HttpRequestMessage request, CancellationToken cancellationToken)
+    public static async Task<string> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         using (request)
         {
-            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
+            using var response = await Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken)
                 .ConfigureAwait(false);
             await response.Content.CopyToAsync(Stream.Null, cancellationToken).ConfigureAwait(false);
             return ((int)response.StatusCode).ToString(CultureInfo.InvariantCulture);

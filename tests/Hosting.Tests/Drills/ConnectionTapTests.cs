@@ -122,6 +122,21 @@ public sealed class ConnectionTapTests
         Assert.Empty(Take().Succeeded);
     }
 
+    [Theory]
+    [InlineData(10, "SET on early")]
+    [InlineData(300_000)]
+    public void Traffic_that_precedes_the_attribution_counts_unless_it_exceeds_the_backlog(int valueBytes, params string[] expected)
+    {
+        var client = new DrillClient(connection: null!, origin: null!, "cache-1");
+        Feed(chunk => client.Record(chunk, isRequest: true), [$"*3|$3|SET|$5|early|${valueBytes}|{new string('x', valueBytes)}"]);
+        Feed(chunk => client.Record(chunk, isRequest: false), ["+OK"]);
+
+        client.SetOwner(_traffic, Shapes);
+
+        Assert.Equal(expected, Describe(Take()));
+        Assert.Equal(expected.Length == 0, _traffic.HasUnreadableTraffic);
+    }
+
     private static string[] Describe(AppSample sample) =>
         [.. sample.Succeeded.Where(signal => signal.Pattern is not null).Select(signal => $"{signal}").Order(StringComparer.Ordinal)];
 
@@ -136,7 +151,7 @@ public sealed class ConnectionTapTests
 
     private void Reply(params string[] replies) => Feed(_tap.ReadReplies, replies);
 
-    /// <summary>Passes on values in which <c>|</c> stands for a line break.</summary>
+    /// <summary>Passes on values in which each <c>|</c> is a line break.</summary>
     private void Feed(Action<ReadOnlySpan<byte>> read, IEnumerable<string> values)
     {
         var bytes = Encoding.ASCII.GetBytes($"{string.Join('|', values)}|".Replace("|", "\r\n", StringComparison.Ordinal));

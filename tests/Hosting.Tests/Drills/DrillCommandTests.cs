@@ -12,7 +12,11 @@ public sealed class DrillCommandTests
     public async Task Bad_input_is_rejected_and_a_canceled_drill_restores_the_app()
     {
         await using var application = await DrilledApplication.StartAsync(cache =>
-            cache.AsProcess().AddOrders("api").WaitFor(cache.AddOrders("backend", "subscriber")));
+        {
+            cache.AsProcess().AddOrders("api").WaitFor(cache.AddOrders("backend", "subscriber"));
+            cache.AddOrders("idle").WithExplicitStart();
+            cache.ApplicationBuilder.AddRedisRaft("group", nodes: 1).WithMigrationFrom(cache);
+        });
         var file = Path.Combine(application.Reports.Path, "Api.http");
         await File.WriteAllTextAsync(file, "@host = http://localhost:1\r\n\r\nGET {{host}}/orders\r\n", Encoding.Unicode);
         (string Argument, string Term)[] mistakes =
@@ -31,12 +35,13 @@ public sealed class DrillCommandTests
         var slot = application.Kit.Application.Services.GetRequiredService<DrillSlots>().All[0];
         await Eventually.Is(() => running.IsCompleted || slot.Report?.Results[0].Outcome == DrillOutcome.Running, TimeSpan.FromMinutes(2));
         Message.Names((await application.ExecuteAsync()).Message, "is running");
+        Message.Names((await application.Kit.Application.ResourceCommands.ExecuteCommandAsync("group", "migrate-in")).Message, "drill");
         await Assert.ThrowsAsync<DistributedApplicationException>(() => application.Cache.InjectAsync(Fault.CutOffClients()));
         await application.Kit.Application.ResourceCommands.ExecuteCommandAsync("cache", DrillCommands.Cancel);
 
         var result = await running;
         Assert.False(result.Success);
-        Message.Names(result.Message, "canceled");
+        Message.Names($"{result.Message} {result.Data!.Value}", "canceled", "idle references cache");
         Assert.Contains("GET /orders", slot.Report!.Resources.SelectMany(resource => resource.Watched));
         await application.AssertRestoredAsync("api");
 
