@@ -141,8 +141,8 @@ internal sealed class Drill(RunningTopology topology, DrillOptions options, IRea
     }
 
     /// <summary>
-    /// Checks findings whose only evidence is that work has stopped. The work must continue in a longer run without a fault, and stop again
-    /// when the scenario is repeated. Returns the apps that must be restarted.
+    /// Checks findings whose evidence isn't certain. The work must continue in a longer run without a fault, and stop again when the
+    /// scenario is repeated. Returns the apps that must be restarted.
     /// </summary>
     private async Task<IReadOnlyList<DrilledApp>> ConfirmAsync(
         Verdicts first, DrilledApp[] doubtful, DrilledApp[] broken, CancellationToken cancellationToken)
@@ -183,7 +183,19 @@ internal sealed class Drill(RunningTopology topology, DrillOptions options, IRea
         await _session.RestartAsync(selected, copiesData: _mayHaveLostKeys, cancellationToken).ConfigureAwait(false);
         _mayHaveLostKeys = false;
         var recorded = await _session.RecordBaselinesAsync(baseline, cancellationToken).ConfigureAwait(false);
-        selected.ToList().ForEach(app => _baselines[app] = recorded[app]);
+        foreach (var app in selected)
+        {
+            // The orchestrator's proxy can lose the endpoint of a restarted resource, and then never forwards to it again.
+            if (app.Resource is not null && recorded[app] is { IsRunning: true, HasResponded: false } && _baselines[app].HasResponded)
+            {
+                throw new InvalidOperationException(
+                    $"{app.Name} doesn't respond to requests after a restart without a fault. "
+                    + "If its console log shows no problem, restart the AppHost.");
+            }
+
+            _baselines[app] = recorded[app];
+        }
+
         results.AddBaselines(_baselines);
     }
 

@@ -30,7 +30,7 @@ internal sealed class DrillSlots
         }
     }
 
-    /// <exception cref="DistributedApplicationException">A resource is reserved.</exception>
+    /// <summary>Throws a <see cref="DistributedApplicationException"/> if a resource is reserved.</summary>
     public void ThrowIfReserved(params IResource[] resources)
     {
         lock (_gate)

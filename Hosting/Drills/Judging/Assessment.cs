@@ -21,7 +21,11 @@ internal enum ProblemKind
 /// <param name="IsCertain">
 /// Whether the difference is a failure in itself. Otherwise, it may be the app's normal behavior, such as a job that has finished.
 /// </param>
-internal sealed record Problem(ProblemKind Kind, string Subject, string Text, bool IsCertain);
+internal sealed record Problem(ProblemKind Kind, string Subject, string Text, bool IsCertain)
+{
+    /// <summary>Gets a value indicating whether this is a request that got no response at all.</summary>
+    public bool IsUnanswered { get; init; }
+}
 
 /// <summary>Holds the judge's view of an app at one point in a scenario.</summary>
 /// <param name="Recovery">The time from the end of the fault to the recovery, or null if the app hasn't recovered.</param>

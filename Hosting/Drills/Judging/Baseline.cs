@@ -39,6 +39,9 @@ internal sealed record Baseline
     /// <summary>Gets the error codes and logged errors that appeared without a fault.</summary>
     public required IReadOnlySet<string> Errors { get; init; }
 
+    /// <summary>Gets a value indicating whether any request got a response, even an error.</summary>
+    public required bool HasResponded { get; init; }
+
     public required bool IsHealthy { get; init; }
 
     public required bool IsRunning { get; init; }
@@ -79,6 +82,7 @@ internal sealed record Baseline
                 results => results.Key, results => results.MinBy(one => one.result.IsSuccess).result.Status!, StringComparer.Ordinal),
             Seen = samples.SelectMany(sample => sample.Succeeded.Concat(sample.Subscriptions.Keys)).ToHashSet(),
             Errors = samples.SelectMany(sample => sample.Errors.Keys.Concat(sample.LoggedErrors)).ToHashSet(StringComparer.Ordinal),
+            HasResponded = samples.Any(sample => sample.Requests.Any(result => result.IsResponse)),
             IsHealthy = samples.All(sample => !sample.IsUnhealthy),
             IsRunning = samples[^1].IsRunning,
         };

@@ -181,7 +181,10 @@ internal static class Judge
             : result.Status;
 
         // A 3xx or 4xx status doesn't need a fault. For example, a session can expire, or the drill can exhaust a rate limit.
-        return new(ProblemKind.Request, result.Request, $"{result.Request} {what}.", IsCertain: result.Status is not ['3' or '4', _, _]);
+        return new(ProblemKind.Request, result.Request, $"{result.Request} {what}.", IsCertain: result.Status is not ['3' or '4', _, _])
+        {
+            IsUnanswered = !decided.Any(one => one.IsResponse),
+        };
     }
 
     private static string DescribeStop(Signal signal) =>

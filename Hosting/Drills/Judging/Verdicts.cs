@@ -50,9 +50,10 @@ internal sealed class Verdicts(DrillScenario scenario, TimeSpan waited, IReadOnl
         return finding with { Result = finding.Result with { Outcome = DrillOutcome.Running } };
     }
 
-    /// <summary>Determines whether an app's only problems could also be its normal behavior.</summary>
-    public bool NeedsConfirmation(string name) =>
-        apps.First(app => app.Name == name) is { Assessment: { Problems.Count: > 0, IsCertain: false } } app && GetObstacle(app) is null;
+    /// <summary>Determines whether an app's problems could also be its normal behavior, or an effect of its restart.</summary>
+    public bool NeedsConfirmation(string name) => apps.First(app => app.Name == name) is { Assessment: { Problems.Count: > 0 } found } app
+        && (!found.IsCertain || (scenario == DrillScenario.DownAtStartup && found.Problems.Any(problem => problem.IsUnanswered)))
+        && GetObstacle(app) is null;
 
     /// <summary>Returns the verdict for an app that doesn't need confirmation.</summary>
     public Verdict Get(string name)

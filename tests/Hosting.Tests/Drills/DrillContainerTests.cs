@@ -7,7 +7,7 @@ namespace Hosting.Tests.Drills;
 public sealed class DrillContainerTests
 {
     [ContainerFact]
-    public async Task Two_containers_are_told_apart_and_the_volume_keeps_its_data()
+    public async Task Containers_and_a_project_are_told_apart_and_the_volume_keeps_its_data()
     {
         const string client = "redis-cli -h $CACHE_HOST -p $CACHE_PORT -a $CACHE_PASSWORD --no-auth-warning -i 0.3";
         var volume = $"drill-{Guid.NewGuid():N}";
@@ -24,6 +24,7 @@ public sealed class DrillContainerTests
                     .WithFaultInjection().AsTopology().WithRuntime(RedisRuntime.Container).Resource.Settings.DataDirectory = state.Path;
                 Add("stuck", $"{client} -r -1 incr stuck");
                 Add("fresh", $"{client} incr fresh");
+                cache.AddOrders("api", "consumer", "fixed");
             });
             await application.Cache.Nodes[0].AskAsync("SET", "kept", "1");
 
@@ -31,8 +32,10 @@ public sealed class DrillContainerTests
                 [DrillScenario.DemotedPrimary, DrillScenario.EmptyRestart], options => options.RecoveryTimeout = TimeSpan.FromSeconds(12));
 
             report.AssertResults("stuck demoted-primary Failed stays-on-replica");
-            Assert.Equal(["INCR on stuck", "INCR on fresh"], report.Resources.SelectMany(resource => resource.Watched));
-            Message.Names(string.Join(' ', report.Warnings), "empty-restart: kept.");
+            Assert.Equal(
+                ["INCR on stuck", "INCR on fresh", "XREADGROUP in the consumer group billing on api:stream"],
+                report.Resources.SelectMany(resource => resource.Watched));
+            Message.Names(string.Join(' ', report.Warnings), "empty-restart", "kept");
             await application.Cache.Nodes[0].StopAsync();
             await application.Cache.RecoverAsync();
             Assert.Equal("1", (await application.Cache.Nodes[0].AskAsync("GET", "kept")).AsString());

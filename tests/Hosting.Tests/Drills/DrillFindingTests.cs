@@ -57,6 +57,21 @@ public sealed class DrillFindingTests
         report.AssertResults("plain down-at-startup Exited exits-at-startup");
     }
 
+    [Fact]
+    [Trait("Tier", "Nightly")]
+    public async Task An_app_that_becomes_unreachable_when_it_restarts_is_not_blamed()
+    {
+        var starts = 0;
+        await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api", "subscriber", "fixed")
+            .WithArgs(context => context.Args.Add(++starts > 2 ? "unreachable" : "reachable")));
+
+        var report = await application.DrillAsync(
+            [DrillScenario.DownAtStartup], options => options.AddRequest("api", "/orders").RecoveryTimeout = TimeSpan.FromSeconds(15));
+
+        report.AssertResults("api down-at-startup Inconclusive");
+        Message.Names(report.Summary, "doesn't respond", "restart the AppHost");
+    }
+
     [Theory]
     [InlineData("fragile", "worker outage Failed unknown")]
     [InlineData("warmup")]

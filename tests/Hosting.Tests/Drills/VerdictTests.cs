@@ -55,6 +55,17 @@ public sealed class VerdictTests
     }
 
     [Theory]
+    [InlineData("times out", true)]
+    [InlineData("500", false)]
+    public void An_app_that_does_not_respond_after_its_restart_needs_confirmation(string status, bool expected)
+    {
+        JudgedApp[] apps = [new("api", Normal, Watch(Normal, time => Working(time).Answering(status)))];
+
+        Assert.Equal(expected, new Verdicts(DrillScenario.DownAtStartup, default, apps).NeedsConfirmation("api"));
+        Assert.False(Create(apps).NeedsConfirmation("api"));
+    }
+
+    [Theory]
     [InlineData("READONLY", "StackExchange.Redis", "3.4.35", "QUIT")]
     [InlineData("READONLY", "ioredis", "6.1.0", "reconnectOnError")]
     [InlineData("NOSCRIPT", "StackExchange.Redis", "2.5.61", "Upgrade")]

@@ -65,7 +65,7 @@ if (args.Contains("warmup"))
     _ = RepeatAsync(() => database.HashSetAsync($"{name}:catalog", "item", "secret-value"), count: 32);
 }
 
-await app.RunAsync();
+await app.RunAsync(args.Contains("unreachable") ? "http://127.0.0.1:0" : null);
 
 static async Task RepeatAsync(Func<Task> work, bool survivesErrors = true, int count = int.MaxValue)
 {
