@@ -23,7 +23,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     private readonly ConcurrentDictionary<string, CustomResourceSnapshot> _instances = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _loggedErrors = new(StringComparer.Ordinal);
-    private Dictionary<string, DateTime?> _stopped = [];
+    private HashSet<(string Id, DateTime? Created, DateTime? Started)> _stopped = [];
 
     public string Name => resource?.Name ?? CallbackName;
 
@@ -70,8 +70,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     public void OnChanged(ResourceEvent change) => _instances[change.ResourceId] = change.Snapshot;
 
     /// <summary>Records that the drill has stopped the current replicas, so that their exits aren't findings.</summary>
-    public void OnStopped() =>
-        _stopped = _instances.ToDictionary(one => one.Key, one => one.Value.CreationTimeStamp, StringComparer.Ordinal);
+    public void OnStopped() => _stopped = [.. _instances.Select(Identify)];
 
     public void OnLogged(string line)
     {
@@ -100,9 +99,12 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         };
     }
 
+    /// <summary>Identifies one start of a replica. The creation time isn't enough, because it has a resolution of one second.</summary>
+    private static (string Id, DateTime? Created, DateTime? Started) Identify(KeyValuePair<string, CustomResourceSnapshot> instance) =>
+        (instance.Key, instance.Value.CreationTimeStamp, instance.Value.StartTimeStamp);
+
     /// <summary>
     /// Determines whether a state describes a replica that the drill has stopped. Aspire can report one after its restart.
     /// </summary>
-    private bool WasStopped(KeyValuePair<string, CustomResourceSnapshot> instance) =>
-        _stopped.TryGetValue(instance.Key, out var created) && created == instance.Value.CreationTimeStamp;
+    private bool WasStopped(KeyValuePair<string, CustomResourceSnapshot> instance) => _stopped.Contains(Identify(instance));
 }
