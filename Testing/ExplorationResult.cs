@@ -1,0 +1,66 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace RedisTopologies.Testing;
+
+/// <summary>Specifies how an exploration ended. Every value other than the first two is inconclusive.</summary>
+public enum ExplorationOutcome
+{
+    /// <summary>Every run was tried, and none failed.</summary>
+    Passed,
+
+    /// <summary>A run failed.</summary>
+    Failed,
+
+    /// <summary>The search reached a limit, or only one run was replayed.</summary>
+    Incomplete,
+
+    /// <summary>The actors did different things although the explorer made the same choices.</summary>
+    NotDeterministic,
+
+    /// <summary>An actor used no key or declared state that another actor used, so there was nothing to reorder.</summary>
+    NoSharedState,
+
+    /// <summary>Several actors used one connection, whose commands can't be reordered.</summary>
+    SharedConnection,
+}
+
+/// <summary>Holds the result of <see cref="RedisExplorer.ExploreAsync"/>.</summary>
+public sealed class ExplorationResult
+{
+    private readonly string _text;
+
+    internal ExplorationResult(ExplorationOutcome outcome, int runs, IReadOnlyList<string> warnings, string text) =>
+        (Outcome, Runs, Warnings, _text) = (outcome, runs, warnings, text);
+
+    /// <summary>Gets how the exploration ended.</summary>
+    public ExplorationOutcome Outcome { get; }
+
+    /// <summary>Gets a value indicating whether every run was tried, and none failed.</summary>
+    public bool IsComplete => Outcome == ExplorationOutcome.Passed;
+
+    /// <summary>Gets the number of runs that the search took.</summary>
+    public int Runs { get; }
+
+    /// <summary>Gets sentences that describe what the search didn't check.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
+    /// <summary>Gets the value for <see cref="ExplorerOptions.Replay"/> that repeats the failed run, if there is one.</summary>
+    public string? Token { get; internal init; }
+
+    /// <summary>Gets the exception that failed the run, if there is one.</summary>
+    public Exception? Exception { get; internal init; }
+
+    /// <summary>Returns the result as text, including the trace of a failed run.</summary>
+    public override string ToString() => _text;
+}
+
+/// <summary>The exception that is thrown when an exploration finds a failure or is inconclusive.</summary>
+[SuppressMessage("Design", "RCS1194", Justification = "The exception always describes a result.")]
+public sealed class ExplorationException : Exception
+{
+    internal ExplorationException(ExplorationResult result)
+        : base(result.ToString(), result.Exception) => Result = result;
+
+    /// <summary>Gets the result of the exploration.</summary>
+    public ExplorationResult Result { get; }
+}

@@ -1,0 +1,63 @@
+using RedisLib;
+using RedisTopologies.Testing.Exploring.Running;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Testing;
+
+/// <summary>Represents one run of a scenario in <see cref="RedisExplorer.ExploreAsync"/>.</summary>
+public sealed class ExplorerRun
+{
+    private readonly Run _run;
+
+    internal ExplorerRun(Run run) => _run = run;
+
+    /// <summary>Connects a new StackExchange.Redis client, which is closed when the run ends. Give each actor its own.</summary>
+    public async Task<IConnectionMultiplexer> ConnectAsync() =>
+        await ConnectionMultiplexer.ConnectAsync(CreateConnectionString()).ConfigureAwait(false);
+
+    /// <summary>Returns a new connection string, for a library that creates its own client. Give each actor its own.</summary>
+    /// <remarks>StackExchange.Redis clients that use the string are closed when the run ends.</remarks>
+    public string CreateConnectionString() => $"{_run.CreateClient().Endpoint}";
+
+    /// <summary>Returns new options for a RedisLib connection. Give each actor its own, and dispose the connection.</summary>
+    public RedisOptions CreateOptions() => _run.CreateClient().Options;
+
+    /// <summary>Disposes an object when the run ends, after the objects that were added later.</summary>
+    /// <typeparam name="T">A type that implements <see cref="IDisposable"/> or <see cref="IAsyncDisposable"/>.</typeparam>
+    /// <param name="value">The object.</param>
+    /// <returns>The same object.</returns>
+    public T Own<T>(T value)
+    {
+        _run.Own(value is IDisposable or IAsyncDisposable ? value : throw new ArgumentException("The object isn't disposable.", nameof(value)));
+        return value;
+    }
+
+    /// <summary>Runs the actors in the order that the explorer chooses, and returns if all of them succeed.</summary>
+    /// <remarks>
+    /// If a fault makes an actor fail, the run ends without returning to the scenario. To check those runs too, call
+    /// <see cref="TryRaceAsync"/> instead. Any other exception in an actor fails the exploration.
+    /// </remarks>
+    /// <param name="actors">From 1 to 8 operations, which traces call A, B, and so on.</param>
+    /// <exception cref="InvalidOperationException">The run already had a race.</exception>
+    public Task RaceAsync(params Func<Task>[] actors) => _run.RaceAsync(actors, returnsFailures: false);
+
+    /// <summary>Runs the actors in the order that the explorer chooses, and returns their results even if some of them fail.</summary>
+    /// <remarks>
+    /// An actor that has crashed takes its connections with it, so use another connection afterward. An assertion of a test framework that
+    /// fails inside an actor still fails the exploration.
+    /// </remarks>
+    /// <inheritdoc cref="RaceAsync" path="/*[self::param or self::exception]"/>
+    /// <returns>The result of each actor, in order.</returns>
+    public Task<IReadOnlyList<ActorResult>> TryRaceAsync(params Func<Task>[] actors) => _run.RaceAsync(actors, returnsFailures: true);
+
+    /// <summary>
+    /// Declares that the calling actor is about to use state outside Redis, such as a database, and waits for its turn. Before and after
+    /// the race, this method returns immediately.
+    /// </summary>
+    /// <param name="state">The name of the state. Accesses with the same name are tried in every order.</param>
+    public Task AccessAsync(string state)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(state);
+        return _run.AccessAsync(state);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using RedisTopologies.Testing.Exploring.Search;
+
+namespace RedisTopologies.Testing.Exploring.Clients;
+
+/// <summary>Describes a call to <see cref="ExplorerRun.AccessAsync"/> that is waiting for its turn.</summary>
+internal sealed record Access(string State, string? Site)
+{
+    public TaskCompletionSource Turn { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+}
+
+/// <summary>Runs one operation of a race, and tracks the threads that are executing its code.</summary>
+/// <param name="index">The position of the actor in the race.</param>
+/// <param name="body">The operation.</param>
+/// <param name="wake">Tells the scheduler that the actor's state has changed.</param>
+internal sealed class Actor(int index, Func<Task> body, Action wake)
+{
+    /// <summary>The name of the thread on which StackExchange.Redis 3 waits for data. It inherits the context of its creator.</summary>
+    private const string ReaderThread = "SE.Redis Sync Reader";
+
+    private static readonly AsyncLocal<Actor?> Ambient = new(OnContextChanged);
+
+    private readonly ExecutionContext? _context = ExecutionContext.Capture();
+    private readonly ConcurrentDictionary<Thread, bool> _threads = new(concurrencyLevel: 1, capacity: 3);
+    private volatile bool _isFinished;
+
+    /// <summary>Gets the actor whose code is running, including in the tasks that it has started.</summary>
+    public static Actor? Current => Ambient.Value;
+
+    public int Index => index;
+
+    public string Name => Choice.GetActorName(index);
+
+    public ConcurrentQueue<Access> Accesses { get; } = [];
+
+    public bool IsFinished => _isFinished;
+
+    /// <summary>Gets the exception that ended the actor, or null if it's running or has returned.</summary>
+    public Exception? Exception { get; private set; }
+
+    /// <summary>Gets a value indicating whether a thread is executing the actor's code, and isn't waiting.</summary>
+    public bool IsRunning => _threads.Any(thread => !thread.Key.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+
+    /// <summary>Gets or sets a value indicating whether the actor gets no more turns, because it has crashed or hangs.</summary>
+    public bool IsStopped { get; set; }
+
+    public bool IsOver => IsFinished || IsStopped;
+
+    /// <summary>Gets or sets a value indicating whether the actor is waiting for something other than Redis, such as a timer.</summary>
+    public bool IsStalled { get; set; }
+
+    /// <summary>Gets or sets the faults that have affected the actor's own commands.</summary>
+    public ExplorerFaults Faults { get; set; }
+
+    /// <summary>Gets or sets the last line of the user's code that is known to have made a call.</summary>
+    public string? LastLine { get; set; }
+
+    /// <summary>Starts the actor on its own thread, because a synchronous operation blocks it.</summary>
+    public void Start()
+    {
+        var thread = new Thread(() => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, _ => _ = RunAsync(), state: null));
+        (thread.IsBackground, thread.Name) = (true, $"Explorer actor {Name}");
+        thread.UnsafeStart();
+    }
+
+    private static void OnContextChanged(AsyncLocalValueChangedArgs<Actor?> change)
+    {
+        if (Thread.CurrentThread.Name != ReaderThread)
+        {
+            change.CurrentValue?._threads.TryAdd(Thread.CurrentThread, value: true);
+        }
+
+        change.PreviousValue?.Leave();
+    }
+
+    private void Leave()
+    {
+        _threads.TryRemove(Thread.CurrentThread, out _);
+        wake();
+    }
+
+    private async Task RunAsync()
+    {
+        Ambient.Value = this;
+        try
+        {
+            await body().ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Exception = failure;
+        }
+
+        _isFinished = true;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using RedisLib.Telemetry;
+using StackExchange.Redis;
+using StackExchange.Redis.Configuration;
+
+namespace RedisTopologies.Testing.Exploring.Clients;
+
+/// <summary>Reports the calls of StackExchange.Redis and RedisLib to the <see cref="Client"/> that owns their port.</summary>
+/// <remarks>The hooks are global, so they also find the connections that a library creates. They ignore all other ports.</remarks>
+internal static class ClientHooks
+{
+    private static readonly ConcurrentDictionary<int, Client> Clients = [];
+    private static readonly Lock Gate = new();
+    private static ActivityListener? _listener;
+    private static int _explorations;
+
+    static ClientHooks() => DefaultOptionsProvider.AddProvider(new Defaults());
+
+    public static void Add(Client client) => Clients[client.Endpoint.Port] = client;
+
+    public static void Remove(Client client) => Clients.TryRemove(new(client.Endpoint.Port, client));
+
+    /// <summary>Listens to RedisLib while an exploration runs. All explorations share one listener.</summary>
+    public static T Listen<T>(Func<T> explore)
+    {
+        lock (Gate)
+        {
+            if (_explorations++ == 0)
+            {
+                ActivitySource.AddActivityListener(
+                    _listener = new() { ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName, Sample = Sample });
+            }
+        }
+
+        try
+        {
+            return explore();
+        }
+        finally
+        {
+            lock (Gate)
+            {
+                (--_explorations == 0 ? _listener : null)?.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Runs on the thread that calls RedisLib. No activity is created.</summary>
+    private static ActivitySamplingResult Sample(ref ActivityCreationOptions<ActivityContext> options)
+    {
+        var port = options.Tags?.FirstOrDefault(tag => tag.Key == "server.port").Value as int?;
+        if (Clients.GetValueOrDefault(port ?? 0) is { } client && options.Name is not ("PING" or "ROLE" or "TIME" or "CLIENT"))
+        {
+            client.OnCall();
+        }
+
+        return ActivitySamplingResult.None;
+    }
+
+    private static Client? Find(EndPoint endpoint) =>
+        endpoint is IPEndPoint address && address.Address.Equals(IPAddress.Loopback) ? Clients.GetValueOrDefault(address.Port) : null;
+
+    /// <summary>Turns off the timeouts and the background traffic of StackExchange.Redis, unless the app sets them itself.</summary>
+    private sealed class Defaults : DefaultOptionsProvider
+    {
+        public override TimeSpan SyncTimeout => Client.Timeout;
+
+        public override TimeSpan KeepAliveInterval => Client.Timeout;
+
+        public override TimeSpan ConfigCheckInterval => Client.Timeout;
+
+        public override string ConfigurationChannel => string.Empty;
+
+        public override string TieBreaker => string.Empty;
+
+        public override bool IsMatch(EndPoint endpoint) => Find(endpoint) is not null;
+
+        public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
+        {
+            if (multiplexer.GetEndPoints(configuredOnly: true).Select(Find).FirstOrDefault(one => one is not null) is { } client)
+            {
+                client.Add(multiplexer);
+                multiplexer.RegisterProfiler(() =>
+                {
+                    client.OnCall();
+                    return null;
+                });
+            }
+
+            return Task.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,210 @@
+using System.Collections.Concurrent;
+using RaftNode.Network;
+using RedisTopologies.Testing.Exploring.Search;
+using RedisTopologies.Testing.Exploring.Server;
+
+namespace RedisTopologies.Testing.Exploring.Clients;
+
+/// <summary>
+/// Connects the clients of one run to the server. It has no thread, and moves bytes only when the scheduler calls it. Only
+/// <see cref="Add"/>, <see cref="Wake"/> and <see cref="Signal"/> can be called from other threads.
+/// </summary>
+internal sealed class Proxy(SteppedServer server) : IDisposable
+{
+    /// <summary>The maximum number of clients in a run.</summary>
+    public const int MaxClients = 64;
+
+    /// <summary>The number of held commands from which a connection is no longer read.</summary>
+    private const int MaxHeld = 10_000;
+
+    private readonly IPoller _poller = INetwork.Default.CreatePoller();
+    private readonly (int Token, Readiness Readiness)[] _ready = new (int, Readiness)[MaxClients];
+    private readonly ConcurrentQueue<Client> _added = [];
+    private readonly Dictionary<int, object> _byToken = [];
+    private readonly Lock _gate = new();
+    private int _lastToken;
+    private int _created;
+    private int _signals;
+    private volatile bool _isWoken;
+    private bool _isDisposed;
+
+    public List<Client> Clients { get; } = [];
+
+    public IEnumerable<Connection> Connections => Clients.SelectMany(client => client.Connections);
+
+    /// <summary>Gets or sets the actor that took the last step. If it's null, there is no race, and no commands are held.</summary>
+    public Actor? Resumed { get; set; }
+
+    /// <summary>Gets a number that increases with each call, command and access.</summary>
+    public int Signals => Volatile.Read(ref _signals);
+
+    /// <exception cref="InvalidOperationException">The run has ended, or has too many clients.</exception>
+    public void Add(Client client)
+    {
+        lock (_gate)
+        {
+            if (_isDisposed || ++_created > MaxClients)
+            {
+                client.Dispose();
+                throw new InvalidOperationException(_isDisposed
+                    ? "The run has ended. Create the connections inside the scenario, and don't keep them for another run."
+                    : $"A run can have at most {MaxClients} connection strings.");
+            }
+
+            ClientHooks.Add(client);
+            _added.Enqueue(client);
+        }
+
+        Wake();
+    }
+
+    /// <summary>Interrupts the current or the next wait.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            if (!_isDisposed && !_isWoken)
+            {
+                _isWoken = true;
+                _poller.Wake();
+            }
+        }
+    }
+
+    /// <summary>Records that the code under test has done something.</summary>
+    public void Signal() => Interlocked.Increment(ref _signals);
+
+    /// <summary>Waits for the sockets, and serves every command that doesn't have to wait for its turn.</summary>
+    public void Pump(int milliseconds)
+    {
+        while (_added.TryDequeue(out var client))
+        {
+            Clients.Add(client);
+            _byToken[++_lastToken] = client;
+            _poller.Add(client.Listener, _lastToken);
+        }
+
+        var count = _poller.Wait(_ready, milliseconds);
+        _isWoken = false;
+        foreach (var (token, _) in _ready.AsSpan(0, count))
+        {
+            switch (_byToken.GetValueOrDefault(token))
+            {
+                case Client client:
+                    Accept(client);
+                    break;
+                case Connection connection when connection.Held.Count < MaxHeld && !connection.Receive(OnStep):
+                    Close(connection);
+                    break;
+                case Connection { IsSending: true } connection:
+                    Send(connection, default);
+                    break;
+            }
+        }
+
+        if (count > 0)
+        {
+            ServeUnheld();
+        }
+    }
+
+    /// <summary>Serves the commands that are no longer behind a step, and all commands if there is no race.</summary>
+    public void ServeUnheld()
+    {
+        foreach (var connection in Connections.Where(connection => connection.Held.Count > 0).ToArray())
+        {
+            // A stopped actor must not get a reply, but the test may still close its client.
+            if (connection.Client.IsStopped && connection.Held.Any(request => request.Name == "QUIT"))
+            {
+                Close(connection);
+            }
+
+            while (!connection.Client.IsStopped && !connection.IsBlocked
+                && connection.Held.TryPeek(out var next) && (Resumed is null || next.Call is null))
+            {
+                connection.Forward();
+                server.Run();
+            }
+        }
+
+        Deliver();
+    }
+
+    /// <summary>Sends the server's output to the clients.</summary>
+    /// <param name="footprint">The footprint of the step that caused the output, which becomes global if there is any.</param>
+    public void Deliver(Footprint? footprint = null)
+    {
+        foreach (var connection in Connections.Where(one => one.Server.HasInput || one.Server.HasOutput).ToArray())
+        {
+            footprint?.IsGlobal = true;
+            Send(connection, connection.Server.TakeOutput());
+            if (connection.Server.IsClosed && !connection.Client.IsStopped)
+            {
+                Close(connection);
+            }
+        }
+    }
+
+    public void Send(Connection connection, byte[]? bytes)
+    {
+        if ((!connection.Client.IsStopped && !connection.Send(bytes)) != connection.IsSending)
+        {
+            connection.IsSending = !connection.IsSending;
+            _poller.Watch(connection.Socket, connection.Token, connection.IsSending ? Readiness.Read | Readiness.Write : Readiness.Read);
+        }
+    }
+
+    /// <summary>Resets a connection on both sides. Its held commands are lost.</summary>
+    public void Close(Connection connection)
+    {
+        _byToken.Remove(connection.Token);
+        _poller.Remove(connection.Socket, connection.Token);
+        connection.Client.Connections.Remove(connection);
+        connection.Held.Clear();
+        connection.Socket.Dispose();
+        connection.Server.Dispose();
+        server.Run();
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+        }
+
+        foreach (var client in Clients.Concat(_added))
+        {
+            ClientHooks.Remove(client);
+            client.Dispose();
+            client.Connections.ToList().ForEach(Close);
+        }
+
+        _poller.Dispose();
+    }
+
+    private void Accept(Client client)
+    {
+        while (client.Listener.TryAccept(out var socket) == AcceptResult.Accepted)
+        {
+            var connection = new Connection(client, socket!, ++_lastToken, server);
+            client.Connections.Add(connection);
+            _byToken[connection.Token] = connection;
+            _poller.Add(connection.Socket, connection.Token);
+        }
+    }
+
+    /// <summary>Returns the call that sent a command. If the caller is unknown, it's the client's last one or the resumed actor.</summary>
+    private Call OnStep(Client client)
+    {
+        Signal();
+        var call = client.Calls.TryDequeue(out var next) ? next : client.LastCall;
+        var actor = call?.Actor ?? client.LastCall?.Actor ?? Resumed;
+        if (actor is not null)
+        {
+            client.AddUser(actor);
+        }
+
+        return client.LastCall = new(actor, call?.Site);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using RedisTopologies.Testing.Exploring.Running;
+using RedisTopologies.Testing.Exploring.Search;
+
+namespace RedisTopologies.Testing.Exploring;
+
+/// <summary>Collects what the runs of a search did and didn't check, which decides whether a search without a failure is a pass.</summary>
+internal sealed class Coverage
+{
+    private readonly SortedSet<string> _actors = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _interacting = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _sharing = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _pollers = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _stalled = new(StringComparer.Ordinal);
+    private int _unchecked;
+    private bool _hasLongRun;
+
+    public int Runs { get; private set; }
+
+    /// <summary>Gets the reason that the search can't pass although no run failed, or null if there is none.</summary>
+    public (ExplorationOutcome Outcome, string Text)? Obstacle =>
+        _hasLongRun ? (ExplorationOutcome.Incomplete, $"A run exceeded {Race.MaxSteps} steps. Make the actors do less, or bound their loops.")
+        : _sharing.Count > 0 ? (ExplorationOutcome.SharedConnection,
+            $"{List(_sharing)} used the same connection, so their commands couldn't be reordered. "
+            + $"Call {nameof(ExplorerRun.ConnectAsync)} or {nameof(ExplorerRun.CreateConnectionString)} once for each actor.")
+        : _actors.Except(_interacting).ToArray() is [_, ..] isolated ? (ExplorationOutcome.NoSharedState,
+            $"{List(isolated)} used no {(_actors.Count == 1 ? "key" : "key that another actor used")}. Check that the actors use the run's "
+            + $"connections, and declare state outside Redis with {nameof(ExplorerRun.AccessAsync)}.")
+        : null;
+
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. When(_unchecked > 0, string.Create(
+            CultureInfo.InvariantCulture,
+            $"In {_unchecked} of the runs, a fault made an actor fail, so the code after {nameof(ExplorerRun.RaceAsync)} didn't run. To check those runs, use {nameof(ExplorerRun.TryRaceAsync)}.")),
+        .. When(_pollers.Count > 0, $"{List(_pollers)} polled Redis. After {PollingDetector.MaxAttempts} identical attempts, other actors went first."),
+        .. When(_stalled.Count > 0, $"{List(_stalled)} waited for something other than a reply, such as a timer. Other actors went first."),
+    ];
+
+    public void Add(Run run)
+    {
+        Runs++;
+        _unchecked += run.IsUnchecked ? 1 : 0;
+        _sharing.UnionWith(run.Sharing.Select(actor => actor.Name));
+        if (run.Race is not { } race)
+        {
+            return;
+        }
+
+        _hasLongRun |= race.IsTooLong;
+        _actors.UnionWith(race.Actors.Select(actor => actor.Name));
+        _pollers.UnionWith(race.Pollers.Select(actor => actor.Name));
+        _stalled.UnionWith(race.Stalled.Select(actor => actor.Name));
+        foreach (var step in race.HasFault || _interacting.Count == _actors.Count ? [] : race.Steps)
+        {
+            if (_actors.Count == 1 || race.Steps.Exists(other => other.Choice.Actor != step.Choice.Actor && other.Footprint.Overlaps(step.Footprint)))
+            {
+                _interacting.Add(Choice.GetActorName(step.Choice.Actor));
+            }
+        }
+    }
+
+    private static string[] When(bool condition, string text) => condition ? [text] : [];
+
+    private static string List(IReadOnlyCollection<string> actors) =>
+        actors.Count == 1 ? $"Actor {actors.First()}" : $"Actors {string.Join(", ", actors.SkipLast(1))} and {actors.LastOrDefault()}";
+}

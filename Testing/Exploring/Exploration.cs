@@ -1,0 +1,268 @@
+using System.Diagnostics;
+using System.Globalization;
+using RaftNode.Store.Memory;
+using RedisTopologies.Testing.Exploring.Clients;
+using RedisTopologies.Testing.Exploring.Running;
+using RedisTopologies.Testing.Exploring.Search;
+using RedisTopologies.Testing.Exploring.Server;
+
+namespace RedisTopologies.Testing.Exploring;
+
+/// <summary>Performs the runs of a scenario: first with one actor at a time, then in every order, and then with faults.</summary>
+internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOptions options, CancellationToken cancellationToken)
+    : IDisposable
+{
+    /// <summary>The stack size of the thread that runs the server, which limits how deeply scripts can nest.</summary>
+    private const int StackBytes = 8 << 20;
+
+    /// <summary>The number of pool threads that start without a delay. Synchronous calls block one each while they wait for a turn.</summary>
+    private const int MinThreads = 32;
+
+    /// <summary>The number of runs after a failure in which the search looks for a shorter one.</summary>
+    private const int ShorteningRuns = 40;
+
+    /// <summary>The time after a failure in which the search looks for a shorter one.</summary>
+    private static readonly TimeSpan ShorteningTime = TimeSpan.FromSeconds(10);
+
+    private readonly ExecutionContext? _caller = ExecutionContext.Capture();
+    private readonly long _start = TimeProvider.System.GetTimestamp();
+    private SteppedServer? _server;
+    private Coverage _coverage = new();
+    private ExpirationCheck _expirations = new();
+    private string? _divergence;
+
+    private TimeSpan Elapsed => TimeProvider.System.GetElapsedTime(_start);
+
+    private bool IsOverBudget => _coverage.Runs >= options.MaxRuns || (Elapsed > options.MaxDuration && !Debugger.IsAttached);
+
+    /// <summary>Explores a scenario on a new thread, which runs both the scheduler and the server.</summary>
+    public static Task<ExplorationResult> RunAsync(Func<ExplorerRun, Task> scenario, ExplorerOptions options, CancellationToken token)
+    {
+        ThreadPool.GetMinThreads(out var workers, out var completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, MinThreads), completions);
+        var exploration = new Exploration(scenario, options, token);
+        var result = new TaskCompletionSource<ExplorationResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(Explore, StackBytes) { IsBackground = true, Name = "Redis explorer" }.UnsafeStart();
+        return result.Task;
+
+        void Explore()
+        {
+            CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+            Heap.UseSeparateCounter();
+            try
+            {
+                result.SetResult(ClientHooks.Listen(() =>
+                {
+                    using (exploration)
+                    {
+                        return options.Replay is { } replayed ? exploration.Replay(replayed) : exploration.Search();
+                    }
+                }));
+            }
+            catch (Exception failure)
+            {
+                result.SetException(failure);
+            }
+        }
+    }
+
+    public void Dispose() => _server?.Dispose();
+
+    private static Choice[] GetChoices(Run run) => [.. run.Race?.Steps.Select(step => step.Choice) ?? []];
+
+    /// <summary>Returns the number of steps in a run, and then how often the turn passes to another actor.</summary>
+    private static (int Steps, int Switches) GetLength(Run run) => GetChoices(run) is var choices
+        ? (choices.Length, choices.Zip(choices.Skip(1)).Count(pair => pair.First.Actor != pair.Second.Actor))
+        : default;
+
+    private ExplorationResult Search()
+    {
+        Run? unconfirmed = null;
+        foreach (var pace in Pace.All)
+        {
+            (_coverage, _divergence) = (new(), null);
+            var (failed, hasLateWork) = RunSerially(pace == Pace.All[0] ? Pace.All[1] : pace);
+            var isComplete = false;
+            if (failed is null && _divergence is null && !(hasLateWork && pace == Pace.All[0]))
+            {
+                (failed, isComplete) = SearchAllOrders(pace);
+            }
+            else if (failed is null)
+            {
+                continue;
+            }
+
+            // A failure that the same choices don't repeat may come from background work that was given too little time.
+            if (failed is not null && Confirm(failed, pace) is { } confirmed)
+            {
+                return Fail(confirmed, isRepeatable: true);
+            }
+
+            unconfirmed = failed ?? unconfirmed;
+            if (failed is null && _divergence is null)
+            {
+                return Conclude(isComplete);
+            }
+        }
+
+        return unconfirmed is not null ? Fail(unconfirmed, isRepeatable: false) : Report(
+            ExplorationOutcome.NotDeterministic,
+            $"The scenario isn't deterministic. {_divergence} Check it for random numbers, timers, background work, and state that "
+            + "survives from one run to the next.");
+    }
+
+    /// <summary>Runs the actors one at a time, starting with each in turn. These runs show which keys are meant to expire.</summary>
+    private (Run? Failed, bool HasLateWork) RunSerially(Pace pace)
+    {
+        var hasLateWork = false;
+        _expirations = new();
+        for (int first = 0, count = 1; first < count; first++)
+        {
+            var run = Execute(new FixedSchedule([], first), options, maxFaults: 0, pace);
+            _coverage.Add(run);
+            if (run.Failure is not null)
+            {
+                return (run, hasLateWork);
+            }
+
+            (count, hasLateWork) = (run.Race!.Actors.Count, hasLateWork || run.HasSeenLateWork);
+            _expirations.AddSerialRun(run.Race.Expirations);
+        }
+
+        return (null, hasLateWork);
+    }
+
+    private (Run? Failed, bool IsComplete) SearchAllOrders(Pace pace)
+    {
+        List<Run> failures = [];
+        var (lastRun, deadline) = (int.MaxValue, TimeSpan.MaxValue);
+        for (var faults = 0; faults <= (options.Faults == ExplorerFaults.None ? 0 : options.MaxFaults) && failures.Count == 0; faults++)
+        {
+            var search = new DepthFirstSearch(options.Reduces);
+            do
+            {
+                if (IsOverBudget || _coverage.Runs >= lastRun || Elapsed > deadline || _divergence is not null
+                    || _coverage.Obstacle?.Outcome == ExplorationOutcome.Incomplete)
+                {
+                    return (failures.MinBy(GetLength), false);
+                }
+
+                var run = CheckExpirations(Execute(search, options, faults, pace));
+                _coverage.Add(run);
+                if (run.Failure is not null)
+                {
+                    (lastRun, deadline) = failures.Count == 0 ? (_coverage.Runs + ShorteningRuns, Elapsed + ShorteningTime) : (lastRun, deadline);
+                    deadline = run.Race is { Hung.Count: > 0 } ? TimeSpan.Zero : deadline;
+                    failures.Add(run);
+                }
+            }
+            while (search.MoveNext());
+
+            if ((_divergence ??= search.Divergence) is not null)
+            {
+                break;
+            }
+        }
+
+        return (failures.MinBy(GetLength), true);
+    }
+
+    /// <summary>Repeats a failed run slowly, and records its call sites. Returns null if it doesn't fail again.</summary>
+    private Run? Confirm(Run failed, Pace pace) =>
+        CheckExpirations(Repeat(GetChoices(failed), pace == Pace.All[0] ? Pace.All[1] : pace, out _)) is { Failure: not null } run ? run : null;
+
+    private Run Repeat(Choice[] choices, Pace pace, out string? divergence)
+    {
+        var schedule = new FixedSchedule(choices);
+        var faults = choices.Aggregate(ExplorerFaults.None, (all, choice) => all | choice.Fault);
+        var run = Execute(schedule, options with { Faults = faults }, choices.Count(choice => choice.IsFault), pace, isTraced: true);
+        divergence = schedule.Divergence;
+        return run;
+    }
+
+    private ExplorationResult Replay(string token)
+    {
+        // The replayed run comes first, so that it's the one that reaches a breakpoint.
+        var run = Repeat(Choice.Parse(token), Pace.All[^1], out var divergence);
+        if (run.Failure is null && divergence is null && options.CheckExpirations && run.Race!.Expirations.PermanentAfter.Any())
+        {
+            RunSerially(Pace.All[1]);
+            CheckExpirations(run);
+        }
+
+        _coverage = new();
+        _coverage.Add(run);
+        const string advice = $"To search all runs, remove {nameof(ExplorerOptions)}.{nameof(ExplorerOptions.Replay)}.";
+        return run.Failure is not null ? Fail(run, isRepeatable: true)
+            : divergence is not null ? Report(ExplorationOutcome.NotDeterministic, $"The token doesn't match the scenario. {divergence} {advice}")
+            : Report(ExplorationOutcome.Incomplete, $"The replayed run passed. {advice}\n\n{Trace.Write(run.Race!, run.Results)}");
+    }
+
+    private Run Execute(ISchedule schedule, ExplorerOptions effective, int maxFaults, Pace pace, bool isTraced = false)
+    {
+        if (_server?.TryReset() != true)
+        {
+            _server?.Dispose();
+            _server = null;
+            _server = new SteppedServer();
+        }
+
+        using var run = new Run(_server, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
+        run.Execute(Start, schedule, maxFaults);
+        _divergence ??= run.HasLateCall ? "An actor's background work sent a command after the race." : null;
+        return run;
+    }
+
+    /// <summary>Starts the scenario on the thread pool, with the culture and other ambient values of the test.</summary>
+    private Task Start(ExplorerRun run)
+    {
+        Task? started = null;
+        ExecutionContext.Run(_caller ?? ExecutionContext.Capture()!, _ => started = Task.Run(() => scenario(run), CancellationToken.None), state: null);
+        return started!;
+    }
+
+    private Run CheckExpirations(Run run)
+    {
+        run.Failure ??= run.Race is { IsTooLong: false } race && _expirations.FindPermanentKey(race.Expirations) is { } key
+            ? new($"The key '{Text.Shorten(key, 2 * Text.MaxLength)}' was left without an expiration. It has one when the actors run one "
+                + "at a time. Set a key and its expiration in one command, transaction, or script.")
+            : null;
+        return run;
+    }
+
+    private ExplorationResult Conclude(bool isComplete) => _coverage.Obstacle is var (outcome, text) ? Report(outcome, text)
+        : isComplete ? Report(ExplorationOutcome.Passed, text: null)
+        : Report(
+            ExplorationOutcome.Incomplete,
+            "No run failed, but the search stopped before it was complete. Make the actors do less, select fewer faults, or increase "
+            + $"{nameof(ExplorerOptions)}.{(_coverage.Runs >= options.MaxRuns ? nameof(options.MaxRuns) : nameof(options.MaxDuration))}.");
+
+    private ExplorationResult Report(ExplorationOutcome outcome, string? text)
+    {
+        var summary = text is null
+            ? $"The exploration passed. The search was complete after {CountRuns()}."
+            : $"The exploration is inconclusive after {CountRuns()}. {text}";
+        return new(outcome, _coverage.Runs, _coverage.Warnings, string.Join('\n', _coverage.Warnings.Prepend(summary)));
+    }
+
+    private ExplorationResult Fail(Run run, bool isRepeatable)
+    {
+        var (failure, token) = (run.Failure!, Choice.Format(GetChoices(run)));
+        string?[] paragraphs =
+        [
+            $"The exploration failed after {CountRuns()}. {failure.Text}",
+            failure.Exception is { } exception ? $"{exception.GetType().Name}: {exception.Message}" : null,
+            run.Race is null ? null : Trace.Write(run.Race, run.Results),
+            run.Race is null ? null
+                : isRepeatable ? $"To repeat this run, pass new {nameof(ExplorerOptions)} {{ {nameof(options.Replay)} = \"{token}\" }}."
+                : $"The run {token} didn't fail when it was repeated, so the scenario isn't deterministic.",
+        ];
+        return new(ExplorationOutcome.Failed, _coverage.Runs, [], string.Join("\n\n", paragraphs.OfType<string>()))
+        {
+            Token = token,
+            Exception = failure.Exception,
+        };
+    }
+
+    private string CountRuns() => string.Create(CultureInfo.InvariantCulture, $"{_coverage.Runs:N0} {(_coverage.Runs == 1 ? "run" : "runs")}");
+}

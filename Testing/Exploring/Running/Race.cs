@@ -1,0 +1,145 @@
+using RedisTopologies.Testing.Exploring.Clients;
+using RedisTopologies.Testing.Exploring.Search;
+using RedisTopologies.Testing.Exploring.Server;
+
+namespace RedisTopologies.Testing.Exploring.Running;
+
+/// <summary>Lets the actors of one run take their steps in the order that a schedule chooses.</summary>
+internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Proxy proxy, Waiter waiter, ExplorerOptions options)
+{
+    /// <summary>The maximum number of steps in a run.</summary>
+    public const int MaxSteps = 500;
+
+    /// <summary>The number of times that the clock jumps to the timeout of a blocking command before the actors count as hung.</summary>
+    private const int MaxTimeouts = 3;
+
+    /// <summary>The time for which actors may poll after a fault. What they're waiting for may never come, which isn't their fault.</summary>
+    private static readonly TimeSpan PollingAfterFault = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The time that a new connection is held back, so that an actor always meets its reset before its client reconnects.</summary>
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(50);
+
+    private readonly Stepper _stepper = new(server, proxy, options);
+    private readonly PollingDetector _polling = new();
+    private int _faults;
+    private int _timeouts;
+
+    public IReadOnlyList<Actor> Actors => actors;
+
+    public List<Step> Steps { get; } = [];
+
+    /// <summary>Gets the actors that didn't finish although they didn't crash.</summary>
+    public IReadOnlyList<Actor> Hung { get; private set; } = [];
+
+    public Expirations Expirations { get; private set; } = new([], [], []);
+
+    public bool HasFault => _faults > 0;
+
+    public bool IsTooLong => Steps.Count >= MaxSteps;
+
+    /// <summary>Gets the actors that had to wait because they were polling.</summary>
+    public HashSet<Actor> Pollers { get; } = [];
+
+    /// <summary>Gets the actors that were passed over because they were waiting for something other than Redis.</summary>
+    public HashSet<Actor> Stalled { get; } = [];
+
+    /// <summary>Runs the race until every actor has finished or can't continue.</summary>
+    /// <param name="schedule">Chooses the steps.</param>
+    /// <param name="maxFaults">The maximum number of faults.</param>
+    public void Run(ISchedule schedule, int maxFaults)
+    {
+        var before = options.CheckExpirations ? server.ListKeys() : [];
+        foreach (var actor in actors)
+        {
+            proxy.Resumed = actor;
+            actor.Start();
+            waiter.Settle([.. actors.Take(actor.Index + 1)], mayHaveBackgroundWork: false);
+        }
+
+        while (!IsTooLong && (ListReady() is { Count: > 0 } || WaitForProgress()))
+        {
+            if (ListReady() is { Count: > 0 } ready)
+            {
+                // Faults come first, so that each is tried at the earliest of its equivalent positions.
+                var choice = schedule.Choose(
+                    [.. _faults < maxFaults ? ready.SelectMany(_stepper.GetFaults) : [], .. ready.Select(actor => new Choice(actor.Index))]);
+                Stalled.UnionWith(actors.Where(actor => actor.IsStalled && !actor.IsOver));
+                Pollers.UnionWith(actors.Where(_stepper.CanStep).Except(ready));
+                _faults += choice.IsFault ? 1 : 0;
+                Steps.Add(Take(choice, canFailOver: _faults < maxFaults && options.Faults.HasFlag(ExplorerFaults.Failover)));
+                schedule.Record(Steps[^1].Footprint);
+            }
+        }
+
+        Hung = [.. actors.Where(actor => !actor.IsOver)];
+        Hung.ToList().ForEach(actor => _stepper.Crash(actor, new(string.Empty)));
+        var after = options.CheckExpirations ? server.ListKeys() : [];
+        static string[] GetNames(Dictionary<Key, long> keys, bool expire) =>
+            [.. keys.Where(key => key.Value > 0 == expire).Select(key => $"{key.Key}")];
+        Expirations = new(
+            [.. _stepper.Expiring.Select(key => $"{key}"), .. GetNames(before, expire: true), .. GetNames(after, expire: true)],
+            GetNames(before, expire: false),
+            GetNames(after, expire: false));
+    }
+
+    private List<Actor> ListReady() => [.. actors.Where(actor => _stepper.CanStep(actor) && !IsPolling(actor))];
+
+    private bool IsPolling(Actor actor) =>
+        Steps.Count >= PollingDetector.MaxAttempts && _stepper.FindConnection(actor) is { Next: { } next }
+        && _polling.IsPolling(actor.Index, next.Signature);
+
+    private Step Take(Choice choice, bool canFailOver)
+    {
+        var actor = actors[choice.Actor];
+        var wasFinished = actor.IsFinished;
+        var signals = proxy.Signals;
+        var step = _stepper.Perform(actor, choice, Steps.Count + 1, canFailOver);
+        _polling.Record(actor.Index, step is { Footprint.Writes.Count: 0, Request: { } request } ? request.Signature : "", step.Footprint);
+        if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
+        {
+            SpinWait.SpinUntil(() => (actor.IsFinished || signals != proxy.Signals) && !actor.IsRunning, ReconnectDelay);
+        }
+        else if (choice.Fault == ExplorerFaults.Crash && step.Request is null)
+        {
+            // The access is the actor's last effect. Its code runs until it needs another turn.
+            waiter.Until(() => waiter.IsWaiting(actor), options.HangTimeout);
+        }
+
+        proxy.ServeUnheld();
+        waiter.Settle(actors, mayHaveBackgroundWork: (wasFinished && !actor.IsStopped) || step.Footprint.IsGlobal);
+        return step;
+    }
+
+    /// <summary>Lets time pass while no step is possible. Returns false if the race has ended.</summary>
+    private bool WaitForProgress()
+    {
+        // Further attempts of a polling actor aren't steps. Their number depends on the actor's own timeout.
+        var start = TimeProvider.System.GetTimestamp();
+        var limit = HasFault && !actors.Any(actor => actor.IsStalled && !actor.IsOver) ? PollingAfterFault : options.HangTimeout;
+        bool CanContinue() => actors.Any(_stepper.CanStep) || actors.Any(actor => actor.IsStalled && waiter.IsWaiting(actor));
+        while (!actors.All(actor => actor.IsOver) && TimeProvider.System.GetElapsedTime(start) < limit
+            && waiter.Until(CanContinue, actors.Any(actor => actor.IsStalled && !actor.IsOver) ? options.HangTimeout : TimeSpan.Zero))
+        {
+            waiter.Settle(actors, mayHaveBackgroundWork: false);
+            foreach (var actor in actors.Where(actor => ListReady().Count == 0 && _stepper.CanStep(actor)))
+            {
+                Take(new(actor.Index), canFailOver: false);
+            }
+
+            if (ListReady().Count > 0)
+            {
+                return true;
+            }
+        }
+
+        if (actors.All(actor => actor.IsOver) || server.NextTimeout is not { } timeout || _timeouts++ == MaxTimeouts)
+        {
+            return false;
+        }
+
+        server.AdvanceTo(timeout + 1);
+        proxy.ServeUnheld();
+        waiter.Settle(actors, mayHaveBackgroundWork: true);
+        return true;
+    }
+}

@@ -1,0 +1,139 @@
+using RedisTopologies.Testing.Exploring.Clients;
+
+namespace RedisTopologies.Testing.Exploring.Running;
+
+/// <summary>Specifies how long the scheduler waits for work that it can't observe.</summary>
+/// <param name="Quiet">The time without activity that follows every step, or zero if only some steps need it.</param>
+/// <param name="Stall">The time after which an idle actor is assumed to be waiting for something other than Redis.</param>
+internal sealed record Pace(TimeSpan Quiet, TimeSpan Stall)
+{
+    /// <summary>Gets the paces, from the fastest to the slowest. A search starts again at the next one if its runs aren't repeatable.</summary>
+    public static IReadOnlyList<Pace> All { get; } =
+    [
+        new(TimeSpan.Zero, TimeSpan.FromMilliseconds(250)),
+        new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500)),
+        new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2)),
+    ];
+}
+
+/// <summary>Waits until the code under test has done everything that it can do without another step.</summary>
+/// <remarks>
+/// An actor that awaits each command needs no timing: after a reply, it either sends a command, declares an access, or finishes. A period
+/// of quiet is needed only for background work. Nothing here depends on the rest of the process being idle.
+/// </remarks>
+internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, CancellationToken cancellationToken)
+{
+    /// <summary>The most that one poll adds to a wait. A pause in a debugger or on a busy machine doesn't cause a timeout.</summary>
+    private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>The time without activity after a step that can start background work, such as the delivery of a message.</summary>
+    private static readonly TimeSpan MinQuiet = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
+    public bool HasSeenLateWork { get; private set; }
+
+    /// <summary>Gets the total time that this instance has waited, excluding long pauses.</summary>
+    private TimeSpan Waited { get; set; }
+
+    /// <summary>Serves the clients until a condition is true. Returns false if the timeout elapses first.</summary>
+    public bool Until(Func<bool> condition, TimeSpan timeout)
+    {
+        for (var end = Waited + timeout; !condition();)
+        {
+            if (Waited >= end)
+            {
+                return false;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            var start = TimeProvider.System.GetTimestamp();
+            proxy.Pump(milliseconds: 1);
+            Waited += TimeProvider.System.GetElapsedTime(start) is var slice && slice < MaxSlice ? slice : MaxSlice;
+        }
+
+        return true;
+    }
+
+    /// <summary>Serves the clients until a task completes or a condition is true. Returns false if the timeout elapses first.</summary>
+    public bool Until(Task task, TimeSpan timeout, Func<bool>? condition = null)
+    {
+        task.ContinueWith(_ => proxy.Wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        return Until(() => task.IsCompleted || condition?.Invoke() == true, timeout);
+    }
+
+    /// <summary>Determines whether an actor has finished, or is waiting for its turn or for a blocking command.</summary>
+    public bool IsWaiting(Actor actor) => actor.IsFinished || !actor.Accesses.IsEmpty || proxy.Connections.Any(connection =>
+        connection.Held.Any(request => request.Call?.Actor == actor) || (connection.IsBlocked && connection.Client.Users.Contains(actor)));
+
+    /// <summary>Waits until every actor is waiting, has stopped or has stalled, and no command is on its way.</summary>
+    /// <param name="actors">The actors that have started.</param>
+    /// <param name="mayHaveBackgroundWork">Whether the last step can have resumed code that no actor is waiting for.</param>
+    public void Settle(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
+    {
+        for (var end = Waited + hangTimeout; ;)
+        {
+            bool IsBusy(Actor actor) => !actor.IsStopped && !actor.IsStalled && !IsWaiting(actor);
+            var signals = proxy.Signals;
+            if (!Until(() => !actors.Any(IsBusy), pace.Stall)
+                && (Waited > end || (IsQuiet(actors, MinQuiet) && signals == proxy.Signals)))
+            {
+                actors.Where(IsBusy).ToList().ForEach(actor => actor.IsStalled = true);
+            }
+
+            Until(() => !actors.Any(actor => actor.IsRunning), pace.Stall);
+            proxy.Pump(milliseconds: 0);
+            mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled)
+                || proxy.Clients.Exists(client => client.Users.Count > 1);
+            foreach (var actor in actors)
+            {
+                actor.IsStalled &= !IsWaiting(actor);
+            }
+
+            if (!actors.Any(IsBusy) && (Waited > end || HasSettled(actors, mayHaveBackgroundWork)))
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Waits until the selected clients have sent everything. Returns false if a client can't be asked.</summary>
+    public bool Flush(Func<Client, bool> selector)
+    {
+        var canFlush = true;
+        foreach (var client in proxy.Clients.Where(client => selector(client) && !client.IsWaiting && !client.IsStopped).ToArray())
+        {
+            var calls = client.Calls.Count;
+            Until(client.FlushAsync(), hangTimeout, () => client.IsWaiting);
+            canFlush &= client.CanFlush;
+
+            // The remaining calls sent nothing, or nothing that is a step.
+            while (calls-- > 0 && !client.IsWaiting && client.Calls.TryDequeue(out _))
+            {
+            }
+        }
+
+        return canFlush;
+    }
+
+    private bool HasSettled(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
+    {
+        if (mayHaveBackgroundWork)
+        {
+            return IsQuiet(actors, pace.Quiet > MinQuiet ? pace.Quiet : MinQuiet);
+        }
+
+        var isQuiet = pace.Quiet == TimeSpan.Zero || IsQuiet(actors, pace.Quiet);
+        HasSeenLateWork |= !isQuiet;
+        return isQuiet;
+    }
+
+    /// <summary>Determines whether nothing happens while the clients read their replies and the thread pool runs its queue.</summary>
+    private bool IsQuiet(IReadOnlyList<Actor> actors, TimeSpan time)
+    {
+        var signals = proxy.Signals;
+        Flush(client => client.Users.Count > 0 || client.Channels.Count > 0);
+        Until(Task.Run(() => { }, CancellationToken.None), hangTimeout);
+        Until(() => signals != proxy.Signals, time);
+        return signals == proxy.Signals && !actors.Any(actor => actor.IsRunning);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+
+namespace RedisTopologies.Testing.Exploring.Search;
+
+/// <summary>Specifies which actor takes the next step, and with which fault.</summary>
+/// <param name="Actor">The index of the actor.</param>
+/// <param name="Fault">A single fault, or none.</param>
+/// <param name="Variant">The number of writes that a failover undoes, the position of the affected key, or 1 for other faults.</param>
+internal readonly record struct Choice(int Actor, ExplorerFaults Fault = ExplorerFaults.None, int Variant = 1)
+{
+    public const int MaxActors = 8;
+
+    private static readonly Dictionary<ExplorerFaults, string> FaultNames = new()
+    {
+        [ExplorerFaults.DropRequest] = "drop-request",
+        [ExplorerFaults.DropReply] = "drop-reply",
+        [ExplorerFaults.Crash] = "crash",
+        [ExplorerFaults.ErrorReply] = "error-reply",
+        [ExplorerFaults.Expiration] = "expiration",
+        [ExplorerFaults.Eviction] = "eviction",
+        [ExplorerFaults.Failover] = "failover",
+    };
+
+    public bool IsFault => Fault != ExplorerFaults.None;
+
+    public string FaultName => IsFault ? FaultNames[Fault] : string.Empty;
+
+    public static string GetActorName(int actor) => $"{(char)('A' + actor)}";
+
+    /// <summary>Returns the token of a run, such as <c>A.B.A-drop-reply</c>.</summary>
+    public static string Format(IEnumerable<Choice> choices) => string.Join('.', choices);
+
+    /// <summary>Returns the choices in a token.</summary>
+    /// <exception cref="FormatException">The text isn't a token.</exception>
+    public static Choice[] Parse(string token) =>
+        Array.ConvertAll(token.Trim().Trim('"').Split('.', StringSplitOptions.RemoveEmptyEntries), ParseChoice);
+
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{GetActorName(Actor)}{(IsFault ? "-" : null)}{FaultName}{(Variant > 1 ? Variant : null)}");
+
+    private static Choice ParseChoice(string text)
+    {
+        var name = text.AsSpan(1).TrimEnd("0123456789").ToString();
+        var choice = new Choice(
+            text[0] - 'A',
+            FaultNames.FirstOrDefault(fault => $"-{fault.Value}" == name).Key,
+            int.TryParse(text.AsSpan(1 + name.Length), CultureInfo.InvariantCulture, out var variant) && name.Length > 0 ? variant : 1);
+        return choice.Actor is >= 0 and < MaxActors && $"{choice}" == text
+            ? choice
+            : throw new FormatException(
+                $"'{Text.Shorten(text)}' isn't a step of a replay token. Copy the token from a failure, as in 'A.B.A-drop-reply'.");
+    }
+}

@@ -1,0 +1,24 @@
+using System.Text.RegularExpressions;
+
+namespace RedisTopologies.Testing.Exploring.Search;
+
+/// <summary>Prepares keys and values for comparison and display.</summary>
+internal static partial class Text
+{
+    /// <summary>The default number of characters that are shown of a key or a value.</summary>
+    public const int MaxLength = 32;
+
+    /// <summary>Matches a GUID, or a word of at least eight characters that may be an ID or a timestamp.</summary>
+    [GeneratedRegex(
+        "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|[0-9A-Za-z]{8,}", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex Identifier { get; }
+
+    /// <summary>Replaces the IDs and timestamps that can differ from run to run with <c>*</c>.</summary>
+    public static string Mask(string text) =>
+        Identifier.Replace(text, match => match.ValueSpan.ContainsAnyInRange('0', '9') ? "*" : match.Value);
+
+    /// <summary>Returns the start of a text as one line, without control characters.</summary>
+    public static string Shorten(string text, int length = MaxLength) =>
+        string.Concat(text.Take(length).Select(one => char.IsWhiteSpace(one) ? ' ' : char.IsControl(one) || one == '\uFFFD' ? '?' : one))
+        + (text.Length > length ? "..." : null);
+}
