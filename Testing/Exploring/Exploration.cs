@@ -30,6 +30,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private Coverage _coverage = new();
     private ExpirationCheck _expirations = new();
     private string? _divergence;
+    private bool _hasSynchronousActor;
 
     private TimeSpan Elapsed => TimeProvider.System.GetElapsedTime(_start);
 
@@ -208,7 +209,8 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         }
 
         using var run = new Run(_server, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
-        run.Execute(Start, schedule, maxFaults);
+        run.Execute(Start, schedule, maxFaults, needsThreads: _hasSynchronousActor || schedule is FixedSchedule);
+        _hasSynchronousActor |= run.Race is { HasSynchronousActor: true };
         _divergence ??= run.HasLateCall ? "An actor's background work sent a command after the race." : null;
         return run;
     }

@@ -23,6 +23,8 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private readonly ConcurrentDictionary<Thread, bool> _threads = new(concurrencyLevel: 1, capacity: 3);
     private volatile bool _isFinished;
+    private volatile bool _isWatched;
+    private volatile bool _hasReturnedTask;
 
     /// <summary>Gets the actor whose code is running, including in the tasks that it has started.</summary>
     public static Actor? Current => Ambient.Value;
@@ -55,12 +57,25 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     /// <summary>Gets or sets the last line of the user's code that is known to have made a call.</summary>
     public string? LastLine { get; set; }
 
-    /// <summary>Starts the actor on its own thread, because a synchronous operation blocks it.</summary>
-    public void Start()
+    /// <summary>Gets or sets a value indicating whether the scheduler is waiting for the actor's threads to leave its code.</summary>
+    public bool IsWatched { get => _isWatched; set => _isWatched = value; }
+
+    /// <summary>Gets a value indicating whether the operation has returned its task, which a synchronous one does only at its end.</summary>
+    public bool HasReturnedTask => _hasReturnedTask;
+
+    /// <summary>Starts the actor.</summary>
+    /// <param name="needsThread">Whether to use a new thread, because a synchronous library can keep state in its thread.</param>
+    public void Start(bool needsThread)
     {
-        var thread = new Thread(() => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, _ => _ = RunAsync(), state: null));
-        (thread.IsBackground, thread.Name) = (true, $"Explorer actor {Name}");
-        thread.UnsafeStart();
+        void Enter(object? state) => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, _ => _ = RunAsync(), state);
+        if (needsThread)
+        {
+            new Thread(Enter) { IsBackground = true, Name = $"Explorer actor {Name}" }.UnsafeStart();
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(Enter, state: null);
+        }
     }
 
     private static void OnContextChanged(AsyncLocalValueChangedArgs<Actor?> change)
@@ -76,7 +91,10 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     private void Leave()
     {
         _threads.TryRemove(Thread.CurrentThread, out _);
-        wake();
+        if (_isWatched || _isFinished)
+        {
+            wake();
+        }
     }
 
     private async Task RunAsync()
@@ -84,7 +102,9 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
         Ambient.Value = this;
         try
         {
-            await body().ConfigureAwait(false);
+            var task = body();
+            _hasReturnedTask = true;
+            await task.ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -53,6 +53,9 @@ internal sealed class Client : IDisposable
 
     public IListener Listener { get; }
 
+    /// <summary>Gets or sets the number that identifies the listener in the poller.</summary>
+    public int Token { get; set; }
+
     public List<Connection> Connections { get; } = [];
 
     /// <summary>Gets the calls whose commands haven't arrived yet.</summary>

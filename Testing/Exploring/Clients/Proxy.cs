@@ -81,7 +81,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         {
             Clients.Add(client);
             _byToken[++_lastToken] = client;
-            _poller.Add(client.Listener, _lastToken);
+            _poller.Add(client.Listener, client.Token = _lastToken);
         }
 
         var count = _poller.Wait(_ready, milliseconds);
@@ -107,6 +107,10 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
             ServeUnheld();
         }
     }
+
+    /// <summary>Sets whether a client's new connections are served. If not, they wait in the listener's backlog.</summary>
+    public void Listen(Client client, bool isListening) =>
+        _poller.Watch(client.Listener, client.Token, isListening ? Readiness.Read : Readiness.None);
 
     /// <summary>Serves the commands that are no longer behind a step, and all commands if there is no race.</summary>
     public void ServeUnheld()

@@ -35,6 +35,9 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
 
     public bool HasFault => _faults > 0;
 
+    /// <summary>Gets a value indicating whether an actor has blocked the thread that it started on.</summary>
+    public bool HasSynchronousActor { get; private set; }
+
     public bool IsTooLong => Steps.Count >= MaxSteps;
 
     /// <summary>Gets the actors that had to wait because they were polling.</summary>
@@ -46,13 +49,14 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Runs the race until every actor has finished or can't continue.</summary>
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
-    public void Run(ISchedule schedule, int maxFaults)
+    /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
+    public void Run(ISchedule schedule, int maxFaults, bool needsThreads)
     {
         var before = options.CheckExpirations ? server.ListKeys() : [];
         foreach (var actor in actors)
         {
             proxy.Resumed = actor;
-            actor.Start();
+            actor.Start(needsThreads);
             waiter.Settle([.. actors.Take(actor.Index + 1)], mayHaveBackgroundWork: false);
         }
 
@@ -92,12 +96,18 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     {
         var actor = actors[choice.Actor];
         var wasFinished = actor.IsFinished;
-        var signals = proxy.Signals;
+        var (signals, client) = (proxy.Signals, _stepper.FindConnection(actor)?.Client);
+        HasSynchronousActor |= !actor.HasReturnedTask;
         var step = _stepper.Perform(actor, choice, Steps.Count + 1, canFailOver);
         _polling.Record(actor.Index, step is { Footprint.Writes.Count: 0, Request: { } request } ? request.Signature : "", step.Footprint);
         if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
         {
-            SpinWait.SpinUntil(() => (actor.IsFinished || signals != proxy.Signals) && !actor.IsRunning, ReconnectDelay);
+            // A client that has nothing more to do needs no new connection, unless the scenario uses it later.
+            proxy.Listen(client!, isListening: false);
+            actor.IsWatched = true;
+            waiter.Until(() => (actor.IsFinished || signals != proxy.Signals) && !actor.IsRunning, ReconnectDelay);
+            actor.IsWatched = false;
+            proxy.Listen(client!, isListening: !actor.IsFinished || client!.Users.Count > 1 || client.Channels.Count > 0 || !client.CanFlush);
         }
         else if (choice.Fault == ExplorerFaults.Crash && step.Request is null)
         {

@@ -108,8 +108,9 @@ internal sealed class Run : IDisposable
     /// <param name="start">Starts the scenario on the thread pool.</param>
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
+    /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
-    public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults)
+    public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads)
     {
         var scenario = start(new ExplorerRun(this));
         _waiter.Until(Task.WhenAny(scenario, _requested.Task), ScenarioTimeout);
@@ -124,7 +125,7 @@ internal sealed class Run : IDisposable
         var (actors, returnsFailures) = _requested.Task.Result;
         _waiter.Flush(client => !client.Calls.IsEmpty);
         (Race, _isRacing) = (new Race(actors, _server, _proxy, _waiter, _options), true);
-        Race.Run(schedule, maxFaults);
+        Race.Run(schedule, maxFaults, needsThreads);
         Results = Array.ConvertAll(actors, GetResult);
         (_proxy.Resumed, _isRacing) = (null, false);
 
@@ -216,6 +217,7 @@ internal sealed class Run : IDisposable
         }
 
         _proxy.Clients.ForEach(client => client.Release());
+        _proxy.Clients.ForEach(client => _proxy.Listen(client, isListening: true));
         actors.SelectMany(actor => actor.Accesses).ToList().ForEach(access => access.Turn.TrySetCanceled());
         _ended.TrySetCanceled();
         _proxy.ServeUnheld();

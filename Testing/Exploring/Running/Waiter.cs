@@ -80,7 +80,13 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
                 actors.Where(IsBusy).ToList().ForEach(actor => actor.IsStalled = true);
             }
 
-            Until(() => !actors.Any(actor => actor.IsRunning), pace.Stall);
+            foreach (var actor in actors.Where(actor => actor.IsRunning))
+            {
+                actor.IsWatched = true;
+                Until(() => !actor.IsRunning, pace.Stall);
+                actor.IsWatched = false;
+            }
+
             proxy.Pump(milliseconds: 0);
             mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled)
                 || proxy.Clients.Exists(client => client.Users.Count > 1);
@@ -103,6 +109,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         foreach (var client in proxy.Clients.Where(client => selector(client) && !client.IsWaiting && !client.IsStopped).ToArray())
         {
             var calls = client.Calls.Count;
+            proxy.Listen(client, isListening: true);
             Until(client.FlushAsync(), hangTimeout, () => client.IsWaiting);
             canFlush &= client.CanFlush;
 
