@@ -41,8 +41,7 @@ public static class RedisHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(instanceName);
         builder.AddConnection(connectionName).AddSingleton<IDistributedCache>(services => new RedisDistributedCache(
-            services.GetObservedConnection(
-                connectionName, "The distributed cache", static (_, error) => RedisDistributedCache.IsUnsupportedOptionError(error)),
+            services.GetObservedConnection(connectionName, "The distributed cache", RedisDistributedCache.HasFallback),
             instanceName,
             services.GetTimeProvider()));
         builder.Services.AddKeyedSingleton(connectionName, new CacheInstance(instanceName));

@@ -22,6 +22,14 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private const string SlidingField = "sldexp";
     private const string DataField = "data";
 
+    /// <summary>The Lua script that extends an entry's TTL, unless an entry with other expirations has replaced it.</summary>
+    private const string RenewScript = $"""
+        local entry = redis.call('HMGET', KEYS[1], '{AbsoluteField}', '{SlidingField}')
+        if (entry[1] or '-1') == ARGV[1] and entry[2] == ARGV[2] and redis.call('PTTL', KEYS[1]) < tonumber(ARGV[3]) then
+          redis.call('PEXPIRE', KEYS[1], ARGV[3])
+        end
+        """;
+
     private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
 
     /// <summary>
@@ -33,15 +41,16 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     private readonly bool _hasNearCache = connection.NearCacheStatistics is not null;
     private readonly BackgroundRenewals _renewals = new();
 
+    /// <summary>Whether the server or the ACL user doesn't allow <c>EVAL</c>.</summary>
+    private volatile bool _lacksScripts;
+
     /// <summary>Whether the server is older than Redis 7 and doesn't support <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
 
-    /// <summary>
-    /// Returns whether an error indicates that the server doesn't support <c>PEXPIRE ... GT</c>. The cache then falls back to plain
-    /// <c>PEXPIRE</c>.
-    /// </summary>
-    public static bool IsUnsupportedOptionError(RedisServerException error) =>
-        error.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal);
+    /// <summary>Returns whether the cache can do without a command that the server has rejected.</summary>
+    public static bool HasFallback(RedisCommand command, RedisServerException error) => command.Name == "EVAL"
+        ? error.Code == "NOPERM" || error.ServerMessage.StartsWith("ERR unknown command", StringComparison.Ordinal)
+        : IsUnsupportedOptionError(error);
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
 
@@ -117,6 +126,13 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
             .ConfigureAwait(false);
 
     /// <summary>
+    /// Returns whether an error indicates that the server doesn't support <c>PEXPIRE ... GT</c>. The cache then falls back to plain
+    /// <c>PEXPIRE</c>.
+    /// </summary>
+    private static bool IsUnsupportedOptionError(RedisServerException error) =>
+        error.ServerMessage.StartsWith("ERR wrong number", StringComparison.Ordinal);
+
+    /// <summary>
     /// Returns an array that the caller can safely modify. The data is copied if the near cache also holds a reference to it.
     /// </summary>
     private byte[] CopyIfShared(byte[] data) => _hasNearCache ? [.. data] : data;
@@ -146,9 +162,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         return fields[2];
     }
 
-    /// <summary>
-    /// Renews an entry's sliding expiration. On Redis 7 and later, the TTL is only extended, because the reader's clock may be ahead.
-    /// </summary>
+    /// <summary>Renews an entry's sliding expiration. The TTL is only extended, because the reader's clock may be ahead.</summary>
     private async Task RenewAsync(string redisKey, CacheExpiration expiration, CancellationToken token)
     {
         var now = clock.GetUtcNow();
@@ -157,8 +171,28 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
             return;
         }
 
-        var start = clock.GetTimestamp();
         var remaining = expiration.RemainingMilliseconds(now)!.Value;
+        if (!_lacksScripts)
+        {
+            var renew = RedisCommand.Create("EVAL", RenewScript, 1, redisKey, expiration.AbsoluteTicks, expiration.SlidingTicks, remaining);
+            try
+            {
+                await connection.ExecuteAsync(renew, token).ConfigureAwait(false);
+                return;
+            }
+            catch (RedisServerException error) when (HasFallback(renew, error))
+            {
+                _lacksScripts = true;
+            }
+        }
+
+        await RenewWithoutScriptAsync(redisKey, expiration, remaining, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Extends a TTL without checking the entry, so an entry that has just replaced it can live too long.</summary>
+    private async Task RenewWithoutScriptAsync(string redisKey, CacheExpiration expiration, long remaining, CancellationToken token)
+    {
+        var start = clock.GetTimestamp();
         try
         {
             await ExtendTtlAsync(redisKey, remaining, token).ConfigureAwait(false);

@@ -109,6 +109,7 @@ public sealed class SlidingRenewalTests
         }
     }
 
+    /// <summary>Refreshes an entry as a user who can't run scripts.</summary>
     private async Task RefreshAsync(int times, Action onFirstExpire)
     {
         await using var server = new ScriptedTopology { Respond = Respond };
@@ -123,6 +124,11 @@ public sealed class SlidingRenewalTests
             if (command.Name == "HMGET")
             {
                 return RespValue.Aggregate(RespType.Array, [RespValue.Null, RespValue.Integer(_sliding.Ticks)]);
+            }
+
+            if (command.Name == "EVAL")
+            {
+                throw new RedisServerException("NOPERM", "NOPERM this user has no permissions to run the 'eval' command", default);
             }
 
             _expireArguments.Add(
