@@ -77,7 +77,8 @@ public sealed record ExplorerOptions
     /// <summary>Gets a value indicating whether equivalent orders are skipped. Tests turn this off to check the reduction.</summary>
     internal bool Reduces { get; init; } = true;
 
-    private static TimeSpan Positive(TimeSpan value, string name) => InRange(value, TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365), name);
+    private static TimeSpan Positive(TimeSpan value, string name) =>
+        InRange(value, TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365), name);
 
     private static T InRange<T>(T value, T min, T max, string name)
         where T : IComparable<T>

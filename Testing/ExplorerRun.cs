@@ -28,7 +28,9 @@ public sealed class ExplorerRun
     /// <returns>The same object.</returns>
     public T Own<T>(T value)
     {
-        _run.Own(value is IDisposable or IAsyncDisposable ? value : throw new ArgumentException("The object isn't disposable.", nameof(value)));
+        _run.Own(value is IDisposable or IAsyncDisposable
+            ? value
+            : throw new ArgumentException("The object isn't disposable.", nameof(value)));
         return value;
     }
 

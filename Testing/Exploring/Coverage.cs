@@ -1,11 +1,10 @@
-using System.Globalization;
 using RedisTopologies.Testing.Exploring.Running;
 using RedisTopologies.Testing.Exploring.Search;
 
 namespace RedisTopologies.Testing.Exploring;
 
 /// <summary>Collects what the runs of a search did and didn't check, which decides whether a search without a failure is a pass.</summary>
-internal sealed class Coverage
+internal sealed class Coverage(Pace pace)
 {
     private readonly SortedSet<string> _actors = new(StringComparer.Ordinal);
     private readonly HashSet<string> _interacting = new(StringComparer.Ordinal);
@@ -13,13 +12,15 @@ internal sealed class Coverage
     private readonly SortedSet<string> _pollers = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _stalled = new(StringComparer.Ordinal);
     private int _unchecked;
-    private bool _hasLongRun;
 
     public int Runs { get; private set; }
 
+    public bool HasLongRun { get; private set; }
+
     /// <summary>Gets the reason that the search can't pass although no run failed, or null if there is none.</summary>
     public (ExplorationOutcome Outcome, string Text)? Obstacle =>
-        _hasLongRun ? (ExplorationOutcome.Incomplete, $"A run exceeded {Race.MaxSteps} steps. Make the actors do less, or bound their loops.")
+        HasLongRun ? (ExplorationOutcome.Incomplete,
+            $"A run exceeded {Race.MaxSteps} steps. Make the actors do less, or bound their loops.")
         : _sharing.Count > 0 ? (ExplorationOutcome.SharedConnection,
             $"{List(_sharing)} used the same connection, so their commands couldn't be reordered. "
             + $"Call {nameof(ExplorerRun.ConnectAsync)} or {nameof(ExplorerRun.CreateConnectionString)} once for each actor.")
@@ -30,10 +31,11 @@ internal sealed class Coverage
 
     public IReadOnlyList<string> Warnings =>
     [
-        .. When(_unchecked > 0, string.Create(
-            CultureInfo.InvariantCulture,
-            $"In {_unchecked} of the runs, a fault made an actor fail, so the code after {nameof(ExplorerRun.RaceAsync)} didn't run. To check those runs, use {nameof(ExplorerRun.TryRaceAsync)}.")),
-        .. When(_pollers.Count > 0, $"{List(_pollers)} polled Redis. After {PollingDetector.MaxAttempts} identical attempts, other actors went first."),
+        .. When(_unchecked > 0, $"In {_unchecked} of the runs, a fault made an actor fail, so the code after "
+            + $"{nameof(ExplorerRun.RaceAsync)} didn't run. To check those runs, use {nameof(ExplorerRun.TryRaceAsync)}."),
+        .. When(_pollers.Count > 0, $"{List(_pollers)} polled Redis. "
+            + $"After {PollingDetector.MaxAttempts} identical attempts, other actors went first."),
+        .. When(pace.Quiet >= Pace.Slow.Quiet, "The search was slow, because it had to wait for background work after each step."),
         .. When(_stalled.Count > 0, $"{List(_stalled)} waited for something other than a reply, such as a timer. Other actors went first."),
     ];
 
@@ -47,13 +49,14 @@ internal sealed class Coverage
             return;
         }
 
-        _hasLongRun |= race.IsTooLong;
+        HasLongRun |= race.IsTooLong;
         _actors.UnionWith(race.Actors.Select(actor => actor.Name));
         _pollers.UnionWith(race.Pollers.Select(actor => actor.Name));
         _stalled.UnionWith(race.Stalled.Select(actor => actor.Name));
         foreach (var step in race.HasFault || _interacting.Count == _actors.Count ? [] : race.Steps)
         {
-            if (_actors.Count == 1 || race.Steps.Exists(other => other.Choice.Actor != step.Choice.Actor && other.Footprint.Overlaps(step.Footprint)))
+            if (_actors.Count == 1
+                || race.Steps.Exists(other => other.Choice.Actor != step.Choice.Actor && other.Footprint.Overlaps(step.Footprint)))
             {
                 _interacting.Add(Choice.GetActorName(step.Choice.Actor));
             }

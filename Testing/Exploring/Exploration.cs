@@ -15,7 +15,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     /// <summary>The stack size of the thread that runs the server, which limits how deeply scripts can nest.</summary>
     private const int StackBytes = 8 << 20;
 
-    /// <summary>The number of pool threads that start without a delay. Synchronous calls block one each while they wait for a turn.</summary>
+    /// <summary>
+    /// The number of pool threads that start without a delay. Synchronous calls block one each while they wait for a turn.
+    /// </summary>
     private const int MinThreads = 32;
 
     /// <summary>The number of runs after a failure in which the search looks for a shorter one.</summary>
@@ -27,7 +29,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private readonly ExecutionContext? _caller = ExecutionContext.Capture();
     private readonly long _start = TimeProvider.System.GetTimestamp();
     private SteppedServer? _server;
-    private Coverage _coverage = new();
+    private Coverage _coverage = new(Pace.Fast);
     private ExpirationCheck _expirations = new();
     private string? _divergence;
     private bool _hasSynchronousActor;
@@ -76,107 +78,89 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         ? (choices.Length, choices.Zip(choices.Skip(1)).Count(pair => pair.First.Actor != pair.Second.Actor))
         : default;
 
+    /// <summary>Searches at the fastest pace that may work, and starts again at a slower one if the runs aren't repeatable.</summary>
     private ExplorationResult Search()
     {
-        Run? unconfirmed = null;
-        foreach (var pace in Pace.All)
+        var (serial, unconfirmed, divergence) = (RunSerially(Pace.Slow), default(Run), default(string));
+        for (var pace = serial.Select(run => run.NeededPace).MaxBy(pace => pace.Quiet); pace is not null; pace = pace.Slower)
         {
-            (_coverage, _divergence) = (new(), null);
-            var (failed, hasLateWork) = RunSerially(pace == Pace.All[0] ? Pace.All[1] : pace);
-            var isComplete = false;
-            if (failed is null && _divergence is null && !(hasLateWork && pace == Pace.All[0]))
-            {
-                (failed, isComplete) = SearchAllOrders(pace);
-            }
-            else if (failed is null)
-            {
-                continue;
-            }
+            (_coverage, _divergence) = (new(pace), null);
+            serial.ForEach(_coverage.Add);
+            var ignoresDivergence = options.AllowInconclusive && pace != Pace.Fast;
+            var (failed, isComplete) = serial[^1].Failure is null ? SearchAllOrders(pace, ignoresDivergence) : (serial[^1], false);
 
             // A failure that the same choices don't repeat may come from background work that was given too little time.
-            if (failed is not null && Confirm(failed, pace) is { } confirmed)
+            divergence = _divergence ?? (isComplete ? null : divergence);
+            if (failed is not null && CheckExpirations(Repeat(GetChoices(failed), pace, out _)) is { Failure: not null } confirmed)
             {
                 return Fail(confirmed, isRepeatable: true);
             }
 
-            unconfirmed = failed ?? unconfirmed;
-            if (failed is null && _divergence is null)
+            unconfirmed = failed ?? (isComplete && _divergence is null ? null : unconfirmed);
+            if (failed is null && (_divergence is null || ignoresDivergence))
             {
-                return Conclude(isComplete);
+                return unconfirmed is null && divergence is null ? Conclude(isComplete) : ReportDivergence(unconfirmed, divergence);
             }
+
+            serial = serial[^1].Failure is null ? serial : RunSerially(Pace.Slowest);
         }
 
-        return unconfirmed is not null ? Fail(unconfirmed, isRepeatable: false) : Report(
-            ExplorationOutcome.NotDeterministic,
-            $"The scenario isn't deterministic. {_divergence} Check it for random numbers, timers, background work, and state that "
-            + "survives from one run to the next.");
+        return ReportDivergence(unconfirmed, divergence);
     }
 
     /// <summary>Runs the actors one at a time, starting with each in turn. These runs show which keys are meant to expire.</summary>
-    private (Run? Failed, bool HasLateWork) RunSerially(Pace pace)
+    private List<Run> RunSerially(Pace pace)
     {
-        var hasLateWork = false;
+        List<Run> runs = [];
         _expirations = new();
-        for (int first = 0, count = 1; first < count; first++)
+        do
         {
-            var run = Execute(new FixedSchedule([], first), options, maxFaults: 0, pace);
-            _coverage.Add(run);
-            if (run.Failure is not null)
-            {
-                return (run, hasLateWork);
-            }
-
-            (count, hasLateWork) = (run.Race!.Actors.Count, hasLateWork || run.HasSeenLateWork);
-            _expirations.AddSerialRun(run.Race.Expirations);
+            runs.Add(Execute(new FixedSchedule([], runs.Count), options, maxFaults: 0, pace.OrSlower(Pace.Slow)));
+            _expirations.AddSerialRun(runs[^1].Race?.Expirations ?? new([], [], []));
         }
-
-        return (null, hasLateWork);
+        while (runs[^1] is { Failure: null, Race: { IsTooLong: false } race } && runs.Count < race.Actors.Count);
+        return runs;
     }
 
-    private (Run? Failed, bool IsComplete) SearchAllOrders(Pace pace)
+    /// <summary>Searches with no fault, and then with one more at a time. Returns the shortest failure that it finds.</summary>
+    private (Run? Failed, bool IsComplete) SearchAllOrders(Pace pace, bool ignoresDivergence)
     {
         List<Run> failures = [];
         var (lastRun, deadline) = (int.MaxValue, TimeSpan.MaxValue);
         for (var faults = 0; faults <= (options.Faults == ExplorerFaults.None ? 0 : options.MaxFaults) && failures.Count == 0; faults++)
         {
             var search = new DepthFirstSearch(options.Reduces);
-            do
+            for (var hasNext = true; hasNext;)
             {
-                if (IsOverBudget || _coverage.Runs >= lastRun || Elapsed > deadline || _divergence is not null
-                    || _coverage.Obstacle?.Outcome == ExplorationOutcome.Incomplete)
+                if (IsOverBudget || _coverage.HasLongRun || _coverage.Runs >= lastRun || Elapsed > deadline
+                    || (_divergence is not null && !ignoresDivergence))
                 {
                     return (failures.MinBy(GetLength), false);
                 }
 
                 var run = CheckExpirations(Execute(search, options, faults, pace));
+                (hasNext, _divergence) = (search.MoveNext(), _divergence ?? search.Divergence);
                 _coverage.Add(run);
-                if (run.Failure is not null)
+                failures.AddRange(run.Failure is null ? [] : [run]);
+                if (failures is [var first] && first == run)
                 {
-                    (lastRun, deadline) = failures.Count == 0 ? (_coverage.Runs + ShorteningRuns, Elapsed + ShorteningTime) : (lastRun, deadline);
-                    deadline = run.Race is { Hung.Count: > 0 } ? TimeSpan.Zero : deadline;
-                    failures.Add(run);
+                    // Each further hang would take as long as the timeout.
+                    lastRun = _coverage.Runs + (run.Race is { Hung.Count: > 0 } ? 0 : ShorteningRuns);
+                    deadline = Elapsed + ShorteningTime;
                 }
-            }
-            while (search.MoveNext());
-
-            if ((_divergence ??= search.Divergence) is not null)
-            {
-                break;
             }
         }
 
         return (failures.MinBy(GetLength), true);
     }
 
-    /// <summary>Repeats a failed run slowly, and records its call sites. Returns null if it doesn't fail again.</summary>
-    private Run? Confirm(Run failed, Pace pace) =>
-        CheckExpirations(Repeat(GetChoices(failed), pace == Pace.All[0] ? Pace.All[1] : pace, out _)) is { Failure: not null } run ? run : null;
-
+    /// <summary>Repeats a run slowly, and records its call sites.</summary>
     private Run Repeat(Choice[] choices, Pace pace, out string? divergence)
     {
         var schedule = new FixedSchedule(choices);
         var faults = choices.Aggregate(ExplorerFaults.None, (all, choice) => all | choice.Fault);
-        var run = Execute(schedule, options with { Faults = faults }, choices.Count(choice => choice.IsFault), pace, isTraced: true);
+        var maxFaults = choices.Count(choice => choice.IsFault);
+        var run = Execute(schedule, options with { Faults = faults }, maxFaults, pace.OrSlower(Pace.Slow), isTraced: true);
         divergence = schedule.Divergence;
         return run;
     }
@@ -184,18 +168,18 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private ExplorationResult Replay(string token)
     {
         // The replayed run comes first, so that it's the one that reaches a breakpoint.
-        var run = Repeat(Choice.Parse(token), Pace.All[^1], out var divergence);
+        var run = Repeat(Choice.Parse(token), Pace.Slowest, out var divergence);
         if (run.Failure is null && divergence is null && options.CheckExpirations && run.Race!.Expirations.PermanentAfter.Any())
         {
-            RunSerially(Pace.All[1]);
+            RunSerially(Pace.Slow);
             CheckExpirations(run);
         }
 
-        _coverage = new();
         _coverage.Add(run);
         const string advice = $"To search all runs, remove {nameof(ExplorerOptions)}.{nameof(ExplorerOptions.Replay)}.";
         return run.Failure is not null ? Fail(run, isRepeatable: true)
-            : divergence is not null ? Report(ExplorationOutcome.NotDeterministic, $"The token doesn't match the scenario. {divergence} {advice}")
+            : divergence is not null
+                ? Report(ExplorationOutcome.NotDeterministic, $"The token doesn't match the scenario. {divergence} {advice}")
             : Report(ExplorationOutcome.Incomplete, $"The replayed run passed. {advice}\n\n{Trace.Write(run.Race!, run.Results)}");
     }
 
@@ -211,7 +195,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         using var run = new Run(_server, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
         run.Execute(Start, schedule, maxFaults, needsThreads: _hasSynchronousActor || schedule is FixedSchedule);
         _hasSynchronousActor |= run.Race is { HasSynchronousActor: true };
-        _divergence ??= run.HasLateCall ? "An actor's background work sent a command after the race." : null;
+        _divergence ??= run.HasLateCall || (pace == Pace.Fast && run.NeededPace != pace)
+            ? "An actor's background work sent a command after the race."
+            : null;
         return run;
     }
 
@@ -219,7 +205,8 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private Task Start(ExplorerRun run)
     {
         Task? started = null;
-        ExecutionContext.Run(_caller ?? ExecutionContext.Capture()!, _ => started = Task.Run(() => scenario(run), CancellationToken.None), state: null);
+        ExecutionContext.Run(
+            _caller ?? ExecutionContext.Capture()!, _ => started = Task.Run(() => scenario(run), CancellationToken.None), state: null);
         return started!;
     }
 
@@ -238,6 +225,15 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             ExplorationOutcome.Incomplete,
             "No run failed, but the search stopped before it was complete. Make the actors do less, select fewer faults, or increase "
             + $"{nameof(ExplorerOptions)}.{(_coverage.Runs >= options.MaxRuns ? nameof(options.MaxRuns) : nameof(options.MaxDuration))}.");
+
+    /// <summary>Reports runs that weren't repeatable. A failure counts even so, because it did happen.</summary>
+    private ExplorationResult ReportDivergence(Run? failed, string? divergence) => failed is not null
+        ? Fail(failed, isRepeatable: false)
+        : Report(
+            ExplorationOutcome.NotDeterministic,
+            $"The scenario isn't deterministic. {divergence} Check it for random numbers, background work, concurrent commands in one "
+            + "actor, and state that survives from one run to the next."
+            + (options.AllowInconclusive ? null : $" To search anyway, set {nameof(options.AllowInconclusive)}."));
 
     private ExplorationResult Report(ExplorationOutcome outcome, string? text)
     {
@@ -266,5 +262,5 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         };
     }
 
-    private string CountRuns() => string.Create(CultureInfo.InvariantCulture, $"{_coverage.Runs:N0} {(_coverage.Runs == 1 ? "run" : "runs")}");
+    private string CountRuns() => _coverage.Runs == 1 ? "1 run" : $"{_coverage.Runs:N0} runs";
 }

@@ -22,7 +22,7 @@ internal static class Trace
         string[][] rows = [Header, .. race.Steps.Select(GetRow).TakeLast(MaxRows)];
         var widths = Header.Select((_, column) => rows.Max(row => row[column].Length)).ToArray();
         var split = race.Steps.Index().Where(one => one.Item.IsPipelined
-            && (one.Item.Choice.IsFault || race.Steps.ElementAtOrDefault(one.Index + 1)?.Choice is { } next && (next.IsFault || next.Actor != one.Item.Choice.Actor)));
+            && (one.Item.Choice.IsFault || race.Steps.ElementAtOrDefault(one.Index + 1)?.Choice != one.Item.Choice));
         return string.Join('\n', [
             .. rows.Select(row => $"  {string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column])))}".TrimEnd()),
             string.Empty,
@@ -42,7 +42,9 @@ internal static class Trace
         (index + 1).ToString(CultureInfo.InvariantCulture),
         Choice.GetActorName(step.Choice.Actor),
         Text.Shorten(step.Request?.ToString() ?? step.Footprint.Name, MaxCommandLength),
-        step.Request is null || step.Choice.Fault == ExplorerFaults.DropRequest ? string.Empty : Text.Shorten(GetReply(step.Reply), MaxReplyLength),
+        step.Request is null || step.Choice.Fault == ExplorerFaults.DropRequest
+            ? string.Empty
+            : Text.Shorten(GetReply(step.Reply), MaxReplyLength),
         $"{step.Choice.FaultName} {step.Detail}".TrimEnd(),
         step.Site ?? string.Empty,
     ];

@@ -39,6 +39,8 @@ public sealed class LayeringTests
             "the RESP codec must be pure, with no I/O, clock, threads or randomness"),
         ("Hosting/Drills/Judging/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "a drill's verdict must depend only on the recorded samples"),
+        ("Testing/Exploring/Search/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
+            "the explorer's search must depend only on the recorded steps"),
         ("RedisLib/Slots/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "slot calculations must be pure, with no I/O, clock, threads or randomness"),
         ("RedisLib/Slots/", ["RedisLib.Connections", "RedisLib.Routing", "RedisLib.Modes", "RedisLib.Administration", "RedisLib.Telemetry"],

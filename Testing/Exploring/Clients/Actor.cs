@@ -60,7 +60,9 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     /// <summary>Gets or sets a value indicating whether the scheduler is waiting for the actor's threads to leave its code.</summary>
     public bool IsWatched { get => _isWatched; set => _isWatched = value; }
 
-    /// <summary>Gets a value indicating whether the operation has returned its task, which a synchronous one does only at its end.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the operation has returned its task, which a synchronous one does only at its end.
+    /// </summary>
     public bool HasReturnedTask => _hasReturnedTask;
 
     /// <summary>Starts the actor.</summary>

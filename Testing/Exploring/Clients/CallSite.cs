@@ -23,7 +23,9 @@ internal static class CallSite
                 && type.Namespace?.Split('.')[0] != nameof(System)).ToArray();
         var user = Array.FindIndex(
             frames, one => one.Frame.GetFileName() is { } file && (one.Type!.Assembly == scenario || File.Exists(file)));
-        var line = user < 0 ? actor?.LastLine : $"{Path.GetFileName(frames[user].Frame.GetFileName())}:{frames[user].Frame.GetFileLineNumber()}";
+        var line = user < 0
+            ? actor?.LastLine
+            : $"{Path.GetFileName(frames[user].Frame.GetFileName())}:{frames[user].Frame.GetFileLineNumber()}";
         actor?.LastLine = line;
         return user == 0 || frames.Length == 0 ? line ?? string.Empty : $"{line} ({GetOutermost(frames[0].Type!).Name})".TrimStart();
     }

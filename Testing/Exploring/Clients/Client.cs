@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using System.Reflection;
 using RaftNode.Network;
 using RedisLib;
@@ -8,7 +7,9 @@ using StackExchange.Redis;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
 
-/// <summary>Represents everything that connects with one connection string. It has its own port, which identifies its connections.</summary>
+/// <summary>
+/// Represents everything that connects with one connection string. It has its own port, which identifies its connections.
+/// </summary>
 internal sealed class Client : IDisposable
 {
     /// <summary>The timeout of the client libraries. A command waits for its turn, which takes long under a debugger.</summary>

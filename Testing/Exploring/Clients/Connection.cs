@@ -117,7 +117,10 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
         }
 
         _transaction?.Add(request);
-        return _transaction is null && (request.UsesData
-            || (request.IsSubscription && request.Arguments.Skip(1).Count(name => client.Channels.Add($"{new Key(0, name)}")) > 0));
+
+        // A client subscribes again by itself after it has reconnected.
+        var channels = client.Channels.Count;
+        client.Channels.UnionWith(request.IsSubscription ? request.Arguments.Skip(1).Select(Encoding.Latin1.GetString) : []);
+        return _transaction is null && (request.UsesData || client.Channels.Count > channels);
     }
 }

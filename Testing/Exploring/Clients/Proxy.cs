@@ -38,6 +38,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     /// <summary>Gets a number that increases with each call, command and access.</summary>
     public int Signals => Volatile.Read(ref _signals);
 
+    /// <summary>Starts serving a client, and closes it when the run ends.</summary>
     /// <exception cref="InvalidOperationException">The run has ended, or has too many clients.</exception>
     public void Add(Client client)
     {

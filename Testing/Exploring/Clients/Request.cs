@@ -14,6 +14,12 @@ internal sealed record Call(Actor? Actor, string? Site);
 /// <summary>Represents a command that a client has sent, and that the server hasn't received yet.</summary>
 internal sealed class Request
 {
+    /// <summary>The number of bytes of each argument that are compared to recognize a repeated command.</summary>
+    private const int MaxComparedBytes = 1024;
+
+    /// <summary>The number of characters that a trace shows of a script or its hash.</summary>
+    private const int MaxScriptLength = 12;
+
     private readonly Key[] _keys;
 
     public Request(in RespRequest request, Command? command)
@@ -41,7 +47,9 @@ internal sealed class Request
     /// <summary>Gets or sets the call that sent the command, or null if the command isn't a step, like a handshake.</summary>
     public Call? Call { get; set; }
 
-    /// <summary>Gets a value indicating whether the command works with the app's data, as opposed to the connection or the server.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the command works with the app's data, as opposed to the connection or the server.
+    /// </summary>
     public bool UsesData => Name is "EXEC" or "WATCH" or "EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO"
         || (Command is { UsesData: true } && Command.Group != CommandGroup.Scripting
             && !(Arguments is [_, var key, ..] && key.AsSpan().StartsWith("__Booksleeve_"u8)));
@@ -54,8 +62,8 @@ internal sealed class Request
     public bool MayPublish => Name is "PUBLISH" or "SPUBLISH" || Queued.Any(one => one.MayPublish);
 
     /// <summary>Gets the whole command without the IDs and timestamps that can differ when an actor repeats it.</summary>
-    public string Signature => field ??= Text.Mask(string.Join(
-        ' ', Queued.Prepend(this).SelectMany(request => request.Arguments).Select(argument => Text.Shorten(Encoding.Latin1.GetString(argument), 200))));
+    public string Signature => field ??= Text.Mask(string.Join(' ', Queued.Prepend(this).SelectMany(request => request.Arguments)
+        .Select(argument => Encoding.Latin1.GetString(argument, 0, Math.Min(argument.Length, MaxComparedBytes)))));
 
     public IEnumerable<Key> GetKeys(int database) =>
         Queued.Prepend(this).SelectMany(request => request._keys).Select(key => key with { Database = database }).Distinct();
@@ -64,5 +72,5 @@ internal sealed class Request
     public override string ToString() => Name == "EXEC"
         ? $"MULTI {string.Join("; ", Queued)}"
         : string.Join(' ', Arguments.Select((argument, i) => Text.Shorten(
-            Encoding.UTF8.GetString(argument), i == 1 && Command?.Group == CommandGroup.Scripting ? 12 : Text.MaxLength)));
+            Encoding.UTF8.GetString(argument), i == 1 && Command?.Group == CommandGroup.Scripting ? MaxScriptLength : Text.MaxLength)));
 }

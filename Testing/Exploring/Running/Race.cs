@@ -13,10 +13,14 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>The number of times that the clock jumps to the timeout of a blocking command before the actors count as hung.</summary>
     private const int MaxTimeouts = 3;
 
-    /// <summary>The time for which actors may poll after a fault. What they're waiting for may never come, which isn't their fault.</summary>
+    /// <summary>
+    /// The time for which actors may poll after a fault. What they're waiting for may never come, which isn't their fault.
+    /// </summary>
     private static readonly TimeSpan PollingAfterFault = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The time that a new connection is held back, so that an actor always meets its reset before its client reconnects.</summary>
+    /// <summary>
+    /// The time that a new connection is held back, so that an actor always meets its reset before its client reconnects.
+    /// </summary>
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Stepper _stepper = new(server, proxy, options);
@@ -37,6 +41,9 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
 
     /// <summary>Gets a value indicating whether an actor has blocked the thread that it started on.</summary>
     public bool HasSynchronousActor { get; private set; }
+
+    /// <summary>Gets a value indicating whether an actor has taken a step after it had finished.</summary>
+    public bool HasBackgroundStep { get; private set; }
 
     public bool IsTooLong => Steps.Count >= MaxSteps;
 
@@ -65,8 +72,8 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
             if (ListReady() is { Count: > 0 } ready)
             {
                 // Faults come first, so that each is tried at the earliest of its equivalent positions.
-                var choice = schedule.Choose(
-                    [.. _faults < maxFaults ? ready.SelectMany(_stepper.GetFaults) : [], .. ready.Select(actor => new Choice(actor.Index))]);
+                var faults = _faults < maxFaults ? ready.SelectMany(_stepper.GetFaults) : [];
+                var choice = schedule.Choose([.. faults, .. ready.Select(actor => new Choice(actor.Index))]);
                 Stalled.UnionWith(actors.Where(actor => actor.IsStalled && !actor.IsOver));
                 Pollers.UnionWith(actors.Where(_stepper.CanStep).Except(ready));
                 _faults += choice.IsFault ? 1 : 0;
@@ -96,18 +103,20 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     {
         var actor = actors[choice.Actor];
         var wasFinished = actor.IsFinished;
+        var isConcurrent = waiter.CountWaiting(actor) > 1;
         var (signals, client) = (proxy.Signals, _stepper.FindConnection(actor)?.Client);
         HasSynchronousActor |= !actor.HasReturnedTask;
+        HasBackgroundStep |= wasFinished;
         var step = _stepper.Perform(actor, choice, Steps.Count + 1, canFailOver);
         _polling.Record(actor.Index, step is { Footprint.Writes.Count: 0, Request: { } request } ? request.Signature : "", step.Footprint);
-        if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
+        if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply && client!.CanFlush)
         {
             // A client that has nothing more to do needs no new connection, unless the scenario uses it later.
-            proxy.Listen(client!, isListening: false);
+            proxy.Listen(client, isListening: false);
             actor.IsWatched = true;
             waiter.Until(() => (actor.IsFinished || signals != proxy.Signals) && !actor.IsRunning, ReconnectDelay);
             actor.IsWatched = false;
-            proxy.Listen(client!, isListening: !actor.IsFinished || client!.Users.Count > 1 || client.Channels.Count > 0 || !client.CanFlush);
+            proxy.Listen(client, isListening: !actor.IsFinished || client.Users.Count > 1 || client.Channels.Count > 0);
         }
         else if (choice.Fault == ExplorerFaults.Crash && step.Request is null)
         {
@@ -116,7 +125,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         }
 
         proxy.ServeUnheld();
-        waiter.Settle(actors, mayHaveBackgroundWork: (wasFinished && !actor.IsStopped) || step.Footprint.IsGlobal);
+        waiter.Settle(actors, mayHaveBackgroundWork: ((wasFinished || isConcurrent) && !actor.IsStopped) || step.Footprint.IsGlobal);
         return step;
     }
 

@@ -60,8 +60,8 @@ internal sealed class Run : IDisposable
     /// <summary>Gets a value indicating whether an actor made a call after the scheduler had taken the race to be over.</summary>
     public bool HasLateCall => _hasLateCall;
 
-    /// <inheritdoc cref="Waiter.HasSeenLateWork"/>
-    public bool HasSeenLateWork => _waiter.HasSeenLateWork;
+    /// <summary>Gets the fastest pace that would have seen all of the background work in this run.</summary>
+    public Pace NeededPace => _waiter.HasSeenLateWork ? Pace.Slow : Race is { HasBackgroundStep: true } ? Pace.Careful : Pace.Fast;
 
     /// <summary>Gets the actors that used the same client, or an empty list if there are none.</summary>
     public IReadOnlyList<Actor> Sharing => _proxy.Clients.Find(client => client.Users.Count > 1)?.Users ?? [];
@@ -235,14 +235,11 @@ internal sealed class Run : IDisposable
         while (_owned.TryPop(out var owned))
         {
             // An object whose client has crashed may fail to close, which says nothing about the code under test.
-            await Task.Run(() => owned is IAsyncDisposable disposable ? disposable.DisposeAsync().AsTask() : DisposeAsync((IDisposable)owned))
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await DisposeAsync(owned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        static Task DisposeAsync(IDisposable disposable)
-        {
-            disposable.Dispose();
-            return Task.CompletedTask;
-        }
+        static Task DisposeAsync(object owned) => owned is IAsyncDisposable disposable
+            ? Task.Run(() => disposable.DisposeAsync().AsTask())
+            : Task.Run(((IDisposable)owned).Dispose);
     }
 }

@@ -93,7 +93,9 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         List<Choice> faults = [With(ExplorerFaults.DropRequest)];
         faults.AddRange(request.MayWrite || request.MayPublish ? [With(ExplorerFaults.DropReply)] : []);
         faults.Add(With(ExplorerFaults.Crash));
-        faults.AddRange(request.MayWrite || request.GetKeys(0).Any() && request.Name != "WATCH" ? [With(ExplorerFaults.ErrorReply)] : []);
+        faults.AddRange(request.MayWrite || request is { MayPublish: false, IsSubscription: false, Name: not "WATCH" }
+            ? [With(ExplorerFaults.ErrorReply)]
+            : []);
         foreach (var (index, key) in request.GetKeys(connection.Database).Index())
         {
             var expiresAt = server.GetExpiration(key);
@@ -143,8 +145,9 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         byte[] reply = [];
         if (fault == ExplorerFaults.ErrorReply)
         {
-            reply = connection.Reject(
-                request.MayWrite ? "READONLY You can't write against a read only replica." : "LOADING Redis is loading the dataset in memory");
+            reply = connection.Reject(request.MayWrite
+                ? "READONLY You can't write against a read only replica."
+                : "LOADING Redis is loading the dataset in memory");
         }
         else if (fault != ExplorerFaults.DropRequest)
         {

@@ -7,13 +7,21 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// <param name="Stall">The time after which an idle actor is assumed to be waiting for something other than Redis.</param>
 internal sealed record Pace(TimeSpan Quiet, TimeSpan Stall)
 {
-    /// <summary>Gets the paces, from the fastest to the slowest. A search starts again at the next one if its runs aren't repeatable.</summary>
-    public static IReadOnlyList<Pace> All { get; } =
-    [
-        new(TimeSpan.Zero, TimeSpan.FromMilliseconds(250)),
-        new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500)),
-        new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2)),
-    ];
+    /// <summary>Gets the pace for actors that await all of their commands.</summary>
+    public static Pace Fast { get; } = new(TimeSpan.Zero, TimeSpan.FromMilliseconds(250));
+
+    /// <summary>Gets the pace for actors whose commands outlive them.</summary>
+    public static Pace Careful { get; } = Fast with { Quiet = TimeSpan.FromMilliseconds(1) };
+
+    /// <summary>Gets the pace that also sees background work with a short delay. The first runs use it to detect such work.</summary>
+    public static Pace Slow { get; } = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500));
+
+    public static Pace Slowest { get; } = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+
+    /// <summary>Gets the pace at which a search starts again if its runs aren't repeatable, or null if there is none.</summary>
+    public Pace? Slower => Array.Find([Careful, Slow, Slowest], pace => pace.Quiet > Quiet);
+
+    public Pace OrSlower(Pace other) => other.Quiet > Quiet ? other : this;
 }
 
 /// <summary>Waits until the code under test has done everything that it can do without another step.</summary>
@@ -25,9 +33,6 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
 {
     /// <summary>The most that one poll adds to a wait. A pause in a debugger or on a busy machine doesn't cause a timeout.</summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(10);
-
-    /// <summary>The time without activity after a step that can start background work, such as the delivery of a message.</summary>
-    private static readonly TimeSpan MinQuiet = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
     public bool HasSeenLateWork { get; private set; }
@@ -57,13 +62,17 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
     /// <summary>Serves the clients until a task completes or a condition is true. Returns false if the timeout elapses first.</summary>
     public bool Until(Task task, TimeSpan timeout, Func<bool>? condition = null)
     {
-        task.ContinueWith(_ => proxy.Wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        task.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(proxy.Wake);
         return Until(() => task.IsCompleted || condition?.Invoke() == true, timeout);
     }
 
     /// <summary>Determines whether an actor has finished, or is waiting for its turn or for a blocking command.</summary>
-    public bool IsWaiting(Actor actor) => actor.IsFinished || !actor.Accesses.IsEmpty || proxy.Connections.Any(connection =>
-        connection.Held.Any(request => request.Call?.Actor == actor) || (connection.IsBlocked && connection.Client.Users.Contains(actor)));
+    public bool IsWaiting(Actor actor) => actor.IsFinished || CountWaiting(actor) > 0;
+
+    /// <summary>Returns the number of an actor's accesses and commands that are waiting for their turn or for data.</summary>
+    public int CountWaiting(Actor actor) => actor.Accesses.Count + proxy.Connections.Sum(connection =>
+        connection.Held.Count(request => request.Call?.Actor == actor)
+        + (connection.IsBlocked && connection.Client.Users.Contains(actor) ? 1 : 0));
 
     /// <summary>Waits until every actor is waiting, has stopped or has stalled, and no command is on its way.</summary>
     /// <param name="actors">The actors that have started.</param>
@@ -75,7 +84,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
             bool IsBusy(Actor actor) => !actor.IsStopped && !actor.IsStalled && !IsWaiting(actor);
             var signals = proxy.Signals;
             if (!Until(() => !actors.Any(IsBusy), pace.Stall)
-                && (Waited > end || (IsQuiet(actors, MinQuiet) && signals == proxy.Signals)))
+                && (Waited > end || (IsQuiet(actors, Pace.Careful.Quiet) && signals == proxy.Signals)))
             {
                 actors.Where(IsBusy).ToList().ForEach(actor => actor.IsStalled = true);
             }
@@ -126,7 +135,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
     {
         if (mayHaveBackgroundWork)
         {
-            return IsQuiet(actors, pace.Quiet > MinQuiet ? pace.Quiet : MinQuiet);
+            return IsQuiet(actors, pace.OrSlower(Pace.Careful).Quiet);
         }
 
         var isQuiet = pace.Quiet == TimeSpan.Zero || IsQuiet(actors, pace.Quiet);

@@ -35,8 +35,8 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
     public static Choice[] Parse(string token) =>
         Array.ConvertAll(token.Trim().Trim('"').Split('.', StringSplitOptions.RemoveEmptyEntries), ParseChoice);
 
-    public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{GetActorName(Actor)}{(IsFault ? "-" : null)}{FaultName}{(Variant > 1 ? Variant : null)}");
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture, $"{GetActorName(Actor)}{(IsFault ? "-" : null)}{FaultName}{(Variant > 1 ? Variant : null)}");
 
     private static Choice ParseChoice(string text)
     {

@@ -19,19 +19,21 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
     private readonly Dictionary<string, int> _runsByName = new(StringComparer.Ordinal);
     private int _run;
     private int _step;
-    private bool _isRedundant;
+
+    /// <summary>Whether the run has diverged or has become equivalent to an earlier one. It then just runs to its end.</summary>
+    private bool _hasLeftPath;
 
     public string? Divergence { get; private set; }
 
-    private bool IsOnPath => !_isRedundant && Divergence is null;
+    private bool IsOnPath => !_hasLeftPath;
 
     public Choice Choose(IReadOnlyList<Choice> offers)
     {
         if (IsOnPath && _step == _path.Count)
         {
             var node = new Node(offers, reduces && _path is [.., var parent] ? GetSleeping(parent) : []);
-            _isRedundant = !node.TryAdvance();
-            _path.AddRange(_isRedundant ? [] : [node]);
+            _hasLeftPath = !node.TryAdvance();
+            _path.AddRange(_hasLeftPath ? [] : [node]);
         }
         else if (IsOnPath && !offers.SequenceEqual(_path[_step].Offers))
         {
@@ -58,7 +60,7 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
         }
     }
 
-    /// <summary>Ends a run, and prepares the next. Returns false if there is none, or if the run has diverged.</summary>
+    /// <summary>Ends a run, and prepares the next. Returns false if there is none.</summary>
     public bool MoveNext()
     {
         if (IsOnPath && _step < _path.Count)
@@ -66,18 +68,23 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
             Diverge($"the actors had finished instead of taking the step {_path[_step].Choice}");
         }
 
-        (_run, _step, _isRedundant) = (_run + 1, 0, false);
-        while (Divergence is null && _path is [.., var last] && !last.TryAdvance())
+        (_run, _step, _hasLeftPath) = (_run + 1, 0, false);
+        while (_path is [.., var last] && !last.TryAdvance())
         {
             _path.RemoveAt(_path.Count - 1);
         }
 
-        return Divergence is null && _path.Count > 0;
+        return _path.Count > 0;
     }
 
-    private void Diverge(string difference) => Divergence = _step == 0
-        ? $"At the start, {difference}."
-        : $"After {Choice.Format(_path.Take(_step).Select(node => node.Choice))}, {difference}.";
+    /// <summary>Gives up the runs that continue with the current step, so that the search can go on with the others.</summary>
+    private void Diverge(string difference)
+    {
+        var where = _step == 0 ? "At the start" : $"After {Choice.Format(_path.Take(_step).Select(node => node.Choice))}";
+        (Divergence, _hasLeftPath) = (Divergence ?? $"{where}, {difference}.", true);
+        _path.RemoveRange(_step + 1, _path.Count - _step - 1);
+        _path[_step].Footprint = new(string.Empty) { IsGlobal = true };
+    }
 
     /// <summary>Returns the steps that stay asleep after a node's current step. One fault can use up the budget for another.</summary>
     private Dictionary<Choice, Footprint> GetSleeping(Node parent) => parent.Tried

@@ -9,7 +9,9 @@ internal sealed record Footprint(string Name)
     /// <summary>Gets the state that really changed. A <c>SET NX</c> that fails only reads its key.</summary>
     public HashSet<string> Writes { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Gets or sets a value indicating whether the step conflicts with every other, for example because it woke an actor.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the step conflicts with every other, for example because it woke an actor.
+    /// </summary>
     public bool IsGlobal { get; set; }
 
     public IEnumerable<string> Used => Reads.Concat(Writes);

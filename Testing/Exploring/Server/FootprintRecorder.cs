@@ -44,7 +44,7 @@ internal sealed class FootprintRecorder(CommandTable commands) : IKeyObserver
         return keys;
     }
 
-    public void OnExecuted(Session session, in RespRequest request, IReadOnlyList<int> hidden)
+    public void OnExecuted(Session session, in RespRequest request, IReadOnlyList<int> _)
     {
         if (Footprint is not { } footprint || commands.Find(request) is not { } command)
         {

@@ -16,7 +16,8 @@ internal sealed class MemoryMachine : TimeProvider, IMachine, INetwork, IPoller
     /// <summary>Gets or sets the time for expirations and blocking commands, in Unix milliseconds.</summary>
     public long Now { get; set; } = System.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public bool HasInput => _sockets.Values.Any(one => one.Socket.HasInput && one.Wanted.HasFlag(Readiness.Read));
+    /// <summary>Gets a value indicating whether the server has a request to read, or the rest of a large reply to send.</summary>
+    public bool HasWork => Wait(stackalloc (int, Readiness)[1], milliseconds: 0) > 0;
 
     public TimeProvider Time => System;
 

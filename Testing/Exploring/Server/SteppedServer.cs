@@ -84,7 +84,7 @@ internal sealed class SteppedServer : IDisposable
         {
             _server.RunOnce();
         }
-        while ((_machine.HasInput || _server.IsCutShort) && !_server.Context.IsStopped);
+        while ((_machine.HasWork || _server.IsCutShort) && !_server.Context.IsStopped);
         _recorder.Footprint = null;
     }
 

@@ -1,0 +1,71 @@
+using RedisTopologies.Testing;
+using StackExchange.Redis;
+
+namespace Explorer.Tests;
+
+/// <summary>Checks on the real server that the footprints of commands don't make the search skip an outcome.</summary>
+public sealed class ReductionTests
+{
+    private static readonly Func<IDatabase, string, string, Task<RedisResult>>[] Operations =
+    [
+        (db, key, _) => db.ExecuteAsync("GET", key),
+        (db, key, value) => db.ExecuteAsync("APPEND", key, value),
+        (db, key, value) => db.ExecuteAsync("SET", key, value, "NX", "EX", 30),
+        (db, key, _) => db.ExecuteAsync("DEL", key),
+        (db, key, _) => db.ExecuteAsync("PERSIST", key),
+        (db, _, _) => db.ExecuteAsync("DBSIZE"),
+        (db, key, _) => db.ExecuteAsync("COPY", key, "y"),
+        (db, key, value) => db.ExecuteAsync("EVAL", $"return redis.call('GETSET', '{key}', ARGV[1])", 0, value),
+        (db, _, value) => db.ExecuteAsync("XREADGROUP", "GROUP", "g", value, "COUNT", 1, "STREAMS", "s", ">"),
+        async (db, key, value) =>
+        {
+            var transaction = db.CreateTransaction();
+            transaction.AddCondition(Condition.KeyNotExists(key));
+            _ = transaction.StringAppendAsync("y", value);
+            return RedisResult.Create((RedisValue)await transaction.ExecuteAsync());
+        },
+    ];
+
+    [Theory]
+    [InlineData(ExplorerFaults.None, 24)]
+    [InlineData(ExplorerFaults.All, 3)]
+    public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs)
+    {
+        for (var seed = 0; seed < programs; seed++)
+        {
+            var random = new Random(seed + (int)faults);
+            (int, string)[][] program = [.. Enumerable.Range(0, 2).Select(_ => Enumerable.Range(0, 2)
+                .Select(_ => (random.Next(Operations.Length), random.Next(2) == 0 ? "x" : "y")).ToArray())];
+            var options = new ExplorerOptions { Faults = faults, CheckExpirations = false, AllowInconclusive = true };
+
+            Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }), await GetOutcomesAsync(program, options));
+        }
+    }
+
+    private static async Task<SortedSet<string>> GetOutcomesAsync((int Operation, string Key)[][] program, ExplorerOptions options)
+    {
+        SortedSet<string> outcomes = new(StringComparer.Ordinal);
+        var result = await RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                var (clients, seen) = (await Task.WhenAll(run.OpenAsync(), run.OpenAsync(), run.OpenAsync()), new string[2]);
+                await clients[2].StreamAddAsync("s", "field", "value", "1-1");
+                await clients[2].StreamCreateConsumerGroupAsync("s", "g", "0");
+                async Task ActAsync(int actor)
+                {
+                    foreach (var (operation, key) in program[actor])
+                    {
+                        var reply = await Operations[operation](clients[actor], key, $"{actor}");
+                        seen[actor] += reply.IsNull ? "nil;" : $"{reply};";
+                    }
+                }
+
+                var results = await run.TryRaceAsync(() => ActAsync(0), () => ActAsync(1));
+                var data = await clients[2].StringGetAsync(["x", "y"]);
+                outcomes.Add(string.Join('|', [.. seen, .. data, .. results.Select(one => one.Outcome)]));
+            },
+            options);
+        Assert.True(result.Outcome is ExplorationOutcome.Passed or ExplorationOutcome.NoSharedState, $"{result}");
+        return outcomes;
+    }
+}

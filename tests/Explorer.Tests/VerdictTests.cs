@@ -1,0 +1,156 @@
+using RedisTopologies.Testing;
+using StackExchange.Redis;
+
+namespace Explorer.Tests;
+
+/// <summary>Checks that a search passes only if it has checked something, and that correct code isn't flagged.</summary>
+public sealed class VerdictTests
+{
+    [Fact]
+    public async Task Correct_code_passes_with_a_plain_assertion_and_the_result_says_what_was_skipped()
+    {
+        var result = await RedisExplorer.ExploreAsync(async run =>
+        {
+            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+            await run.RaceAsync(() => a.SetAddAsync("basket", "book"), () => b.SetAddAsync("basket", "pen"));
+            Assert.Equal(2, await a.SetLengthAsync("basket"));
+        });
+
+        Assert.Contains("complete after 18 runs", $"{result}");
+        Assert.Contains("TryRaceAsync", Assert.Single(result.Warnings));
+    }
+
+    [Theory]
+    [InlineData("budget", ExplorationOutcome.Incomplete, "MaxRuns")]
+    [InlineData("endless", ExplorationOutcome.Incomplete, "500 steps")]
+    [InlineData("replay", ExplorationOutcome.Incomplete, "replayed run passed")]
+    [InlineData("stale token", ExplorationOutcome.NotDeterministic, "Step 2, A, wasn't possible")]
+    [InlineData("random", ExplorationOutcome.NotDeterministic, "instead of")]
+    [InlineData("separate keys", ExplorationOutcome.NoSharedState, "Actors A and B used no key")]
+    [InlineData("one connection", ExplorationOutcome.SharedConnection, "once for each actor")]
+    public async Task A_search_that_proves_nothing_throws_unless_that_is_allowed(string flaw, ExplorationOutcome outcome, string text)
+    {
+        var runs = 0;
+        async Task RunAsync(ExplorerRun run)
+        {
+            var (a, isOdd) = (await run.OpenAsync(), runs++ % 2 == 1);
+            var b = flaw == "one connection" ? a : await run.OpenAsync();
+            await run.RaceAsync(
+                async () =>
+                {
+                    do
+                    {
+                        await a.StringIncrementAsync("n");
+                    }
+                    while (flaw == "endless");
+                },
+                () => b.ExecuteAsync(flaw == "random" && isOdd ? "DECR" : "INCR", flaw == "separate keys" ? "m" : "n"));
+        }
+
+        var options = new ExplorerOptions
+        {
+            MaxRuns = flaw == "budget" ? 5 : 1000,
+            Replay = flaw == "replay" ? "B.A" : flaw == "stale token" ? "A.A" : null,
+        };
+        var failure = await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(RunAsync, options));
+        var allowed = await RedisExplorer.ExploreAsync(RunAsync, options with { AllowInconclusive = true });
+
+        Assert.Contains(text, failure.Message);
+        Assert.Equal((outcome, outcome, false), (failure.Result.Outcome, allowed.Outcome, allowed.IsComplete));
+    }
+
+    [Fact]
+    public async Task The_assertion_sees_what_became_of_each_actor()
+    {
+        SortedSet<string> seen = new(StringComparer.Ordinal);
+        await RedisExplorer.ExploreAsync(async run =>
+        {
+            var (db, check, hasUnwound) = (await run.OpenAsync(), await run.OpenAsync(), false);
+            var result = (await run.TryRaceAsync(async () =>
+            {
+                try
+                {
+                    await db.StringIncrementAsync("n");
+                }
+                finally
+                {
+                    hasUnwound = true;
+                }
+            }))[0];
+            seen.Add($"{result.Outcome} {result.Exception?.GetType().Name} {(long)await check.StringGetAsync("n")} {hasUnwound}");
+        });
+
+        string[] expected =
+        [
+            "Failed RedisServerException 0 True", "Succeeded  1 True", "Unknown  1 False", "Unknown RedisConnectionException 0 True",
+            "Unknown RedisConnectionException 1 True",
+        ];
+        Assert.Equal(expected, seen);
+    }
+
+    [Fact]
+    public async Task An_assertion_inside_an_actor_fails_the_search_even_after_a_fault()
+    {
+        var failure = await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(async run =>
+        {
+            var db = await run.OpenAsync();
+            await run.TryRaceAsync(async () => Assert.Null(await Record.ExceptionAsync(() => db.StringIncrementAsync("n"))));
+        }));
+
+        Assert.IsType<Xunit.Sdk.NullException>(failure.InnerException);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_key_needs_its_expiration_only_if_the_race_creates_it(bool exists)
+    {
+        var exploring = RedisExplorer.ExploreAsync(async run =>
+        {
+            var (db, key) = (await run.OpenAsync(), $"session:{Guid.NewGuid()}");
+            await (exists ? db.StringSetAsync(key, 0) : Task.CompletedTask);
+            await run.RaceAsync(() => Task.WhenAll(db.StringSetAsync(key, 1), db.KeyExpireAsync(key, TimeSpan.FromHours(1))));
+        });
+
+        var failure = await Record.ExceptionAsync(() => exploring);
+        Assert.True(exists ? failure is null : failure?.Message.Contains("pipelined", StringComparison.Ordinal), failure?.Message);
+    }
+
+    [Fact]
+    public async Task Mistakes_in_the_scenario_are_explained()
+    {
+        static async Task<string> FailAsync(Func<ExplorerRun, Task> scenario) =>
+            (await Assert.ThrowsAnyAsync<Exception>(() => RedisExplorer.ExploreAsync(scenario))).Message;
+
+        Assert.Contains("must call RaceAsync", await FailAsync(run => run.ConnectAsync()));
+        Assert.Contains("from 1 to 8 actors", await FailAsync(run => run.RaceAsync()));
+        Assert.Contains("only one race", await FailAsync(async run =>
+        {
+            await run.RaceAsync(() => Task.CompletedTask);
+            await run.RaceAsync(() => Task.CompletedTask);
+        }));
+        Assert.Contains("actor that had crashed", await FailAsync(async run =>
+        {
+            var db = await run.OpenAsync();
+            await run.TryRaceAsync(() => db.StringIncrementAsync("n"));
+            await db.StringGetAsync("n");
+        }));
+    }
+
+    [Fact]
+    public async Task Cancellation_ends_the_search_and_closes_the_clients()
+    {
+        using var canceled = new CancellationTokenSource();
+        IConnectionMultiplexer? redis = null;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                redis = await run.ConnectAsync();
+                await run.RaceAsync(() => Task.WhenAll(canceled.CancelAsync(), new TaskCompletionSource().Task));
+            },
+            cancellationToken: canceled.Token));
+
+        Assert.False(redis!.IsConnected);
+    }
+}
