@@ -45,7 +45,12 @@ async Task MeasureAsync(string title, string peerScenarios, Func<Task<int>> expl
 // Returns the peer's runs per second, or NaN if it has no such scenario.
 static async Task<double> RunPeerAsync(string path, string scenarios)
 {
-    using var peer = Process.Start(new ProcessStartInfo("dotnet", [path, scenarios, "--seconds=15"]) { RedirectStandardOutput = true })!;
+    var start = new ProcessStartInfo("dotnet", [path, scenarios, "--seconds=15"])
+    {
+        RedirectStandardOutput = true,
+        UseShellExecute = false,
+    };
+    using var peer = Process.Start(start)!;
     var results = Regex.Matches(
         await peer.StandardOutput.ReadToEndAsync(),
         @"(?<runs>\d+) runs in all.*, (?<seconds>[\d.]+) s,",

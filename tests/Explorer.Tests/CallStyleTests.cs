@@ -4,6 +4,7 @@ using StackExchange.Redis;
 namespace Explorer.Tests;
 
 /// <summary>Explores actors that don't simply await each command. ExplorerLibraries.Tests also runs these tests.</summary>
+[Trait("Duration", "Long")]
 public sealed class CallStyleTests
 {
     private static readonly ExplorerOptions NoFaults = new() { Faults = ExplorerFaults.None, HangTimeout = TimeSpan.FromSeconds(2) };

@@ -4,6 +4,7 @@ using StackExchange.Redis;
 namespace Explorer.Tests;
 
 /// <summary>Checks on the real server that the footprints of commands don't make the search skip an outcome.</summary>
+[Trait("Duration", "Long")]
 public sealed class ReductionTests
 {
     private static readonly Func<IDatabase, string, string, Task<RedisResult>>[] Operations =

@@ -23,7 +23,7 @@ public sealed partial class ModeTests
         ["ApiService/"] = ["ApiService/Cluster/", "ApiService/Topologies/ConfiguredTopologies.cs"],
         ["AppHost/"] = [],
         ["Hosting/"] = [TopologyFolders],
-        ["Testing/"] = ["Testing/TestTopology.cs", "Testing/RaftNodeServer.cs"],
+        ["Testing/"] = ["Testing/TestTopology.cs", "Testing/RaftNodeServer.cs", "Testing/Exploring/Clients/Client.cs"],
     };
 
     [Fact]

@@ -8,6 +8,7 @@ public sealed partial class TestKitTests
     [Theory]
     [InlineData("Testing/README.md", "tests/Testing.Tests/")]
     [InlineData("docs/guides/find-lost-writes.md", "tests/Testing.Tests/Samples/")]
+    [InlineData("docs/guides/find-races.md", "tests/Testing.Tests/Samples/")]
     public void Each_example_is_copied_from_a_test(string page, string directory)
     {
         var tests = Repository.CSharp(directory).Select(file => WithoutIndentation(Repository.Read(file))).ToList();

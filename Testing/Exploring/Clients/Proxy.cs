@@ -139,11 +139,12 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     /// <param name="footprint">The footprint of the step that caused the output, which becomes global if there is any.</param>
     public void Deliver(Footprint? footprint = null)
     {
-        foreach (var connection in Connections.Where(one => one.Server.HasInput || one.Server.HasOutput).ToArray())
+        foreach (var connection in Connections
+            .Where(one => (one.Server.IsClosed || one.Server.HasOutput) && !one.Client.IsStopped).ToArray())
         {
             footprint?.IsGlobal = true;
             Send(connection, connection.Server.TakeOutput());
-            if (connection.Server.IsClosed && !connection.Client.IsStopped)
+            if (connection.Server.IsClosed)
             {
                 Close(connection);
             }

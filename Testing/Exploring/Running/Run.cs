@@ -156,6 +156,9 @@ internal sealed class Run : IDisposable
     {
         _ended.TrySetCanceled();
         _proxy.Dispose();
+
+        // Objects remain only if the run was interrupted.
+        _ = DisposeOwnedAsync();
     }
 
     private static ActorResult GetResult(Actor actor) => actor.IsStopped ? new(ActorOutcome.Unknown, Exception: null)

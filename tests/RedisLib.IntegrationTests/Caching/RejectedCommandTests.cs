@@ -107,6 +107,19 @@ public sealed class RejectedCommandTests : IAsyncLifetime
         Assert.Equal("first", await Get<HybridCache>().GetAsync("key", "second", HybridCacheEntryFlags.DisableDistributedCache));
     }
 
+    [Fact]
+    public async Task A_sliding_expiration_is_renewed_without_EVAL()
+    {
+        await SetRuleAsync("-eval");
+        await Get<IDistributedCache>().SetAsync("key", [1], new() { SlidingExpiration = TimeSpan.FromHours(1) });
+        await _admin.ExecuteAsync(RedisCommand.Create("EXPIRE", "shop:key", 60));
+
+        await Get<IDistributedCache>().RefreshAsync("key");
+
+        Assert.InRange((await _admin.ExecuteAsync(RedisCommand.Create("TTL", "shop:key"))).AsInt64(), 61, 3600);
+        Assert.DoesNotContain("distributed cache", (await CheckHealthAsync()).Description);
+    }
+
     private T Get<T>()
         where T : notnull => _app.Services.GetRequiredService<T>();
 
