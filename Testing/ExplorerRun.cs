@@ -45,7 +45,7 @@ public sealed class ExplorerRun
 
     /// <summary>Runs the actors in the order that the explorer chooses, and returns their results even if some of them fail.</summary>
     /// <remarks>
-    /// An actor that has crashed takes its connections with it, so use another connection afterward. An assertion of a test framework that
+    /// The connections of an actor that has crashed can't be used, so use another one afterward. An assertion of a test framework that
     /// fails inside an actor still fails the exploration.
     /// </remarks>
     /// <inheritdoc cref="RaceAsync" path="/*[self::param or self::exception]"/>

@@ -30,6 +30,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         end
         """;
 
+    /// <summary>Parts of the errors for a server without <c>EVAL</c>, and for a user who can't run it or one of its commands.</summary>
+    private static readonly string[] ScriptDenials = ["ERR unknown command", "permissions to run", "can't run this command"];
+
     private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
 
     /// <summary>
@@ -49,7 +52,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
 
     /// <summary>Returns whether the cache can do without a command that the server has rejected.</summary>
     public static bool HasFallback(RedisCommand command, RedisServerException error) => command.Name == "EVAL"
-        ? error.Code == "NOPERM" || error.ServerMessage.StartsWith("ERR unknown command", StringComparison.Ordinal)
+        ? Array.Exists(ScriptDenials, text => error.ServerMessage.Contains(text, StringComparison.Ordinal))
         : IsUnsupportedOptionError(error);
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();

@@ -11,7 +11,11 @@ internal sealed class Coverage(Pace pace)
     private readonly SortedSet<string> _sharing = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _pollers = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _stalled = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _thrown = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _succeeded = new(StringComparer.Ordinal);
     private int _unchecked;
+    private bool _hasSkippedOrders;
+    private string? _hang;
 
     public int Runs { get; private set; }
 
@@ -21,6 +25,10 @@ internal sealed class Coverage(Pace pace)
     public (ExplorationOutcome Outcome, string Text)? Obstacle =>
         HasLongRun ? (ExplorationOutcome.Incomplete,
             $"A run exceeded {Race.MaxSteps} steps. Make the actors do less, or bound their loops.")
+        : _hasSkippedOrders ? (ExplorationOutcome.Incomplete,
+            $"Several actors repeated a command more than {PollingDetector.MaxAttempts} times, so some orders were skipped.")
+        : _thrown.FirstOrDefault(thrown => !_succeeded.Contains(thrown.Key)) is { Key: { } actor, Value: var exception }
+            ? (ExplorationOutcome.Incomplete, $"Actor {actor} never succeeded. Without a fault, it threw {exception}")
         : _sharing.Count > 0 ? (ExplorationOutcome.SharedConnection,
             $"{List(_sharing)} used the same connection, so their commands couldn't be reordered. "
             + $"Call {nameof(ExplorerRun.ConnectAsync)} or {nameof(ExplorerRun.CreateConnectionString)} once for each actor.")
@@ -33,6 +41,8 @@ internal sealed class Coverage(Pace pace)
     [
         .. When(_unchecked > 0, $"In {_unchecked} of the runs, a fault made an actor fail, so the code after "
             + $"{nameof(ExplorerRun.RaceAsync)} didn't run. To check those runs, use {nameof(ExplorerRun.TryRaceAsync)}."),
+        .. _thrown.Select(thrown => $"In a run without a fault, actor {thrown.Key} threw {thrown.Value}"),
+        .. When(_hang is not null, _hang!),
         .. When(_pollers.Count > 0, $"{List(_pollers)} polled Redis. "
             + $"After {PollingDetector.MaxAttempts} identical attempts, other actors went first."),
         .. When(pace.Quiet >= Pace.Slow.Quiet, "The search was slow, because it had to wait for background work after each step."),
@@ -50,10 +60,21 @@ internal sealed class Coverage(Pace pace)
         }
 
         HasLongRun |= race.IsTooLong;
+        _hasSkippedOrders |= race.HasSkippedOrders;
+        _hang ??= race.Hung is [var hung, ..]
+            ? $"Actor {hung.Name} didn't finish after a fault, as in the run {Choice.Format(race.Steps.Select(one => one.Choice))}."
+            : null;
+        foreach (var (actor, result) in race.HasFault ? [] : race.Actors.Zip(run.Results))
+        {
+            _ = result.Exception is null
+                ? _succeeded.Add(actor.Name)
+                : _thrown.TryAdd(actor.Name, new Failure(string.Empty, result.Exception).Summary);
+        }
+
         _actors.UnionWith(race.Actors.Select(actor => actor.Name));
         _pollers.UnionWith(race.Pollers.Select(actor => actor.Name));
         _stalled.UnionWith(race.Stalled.Select(actor => actor.Name));
-        foreach (var step in race.HasFault || _interacting.Count == _actors.Count ? [] : race.Steps)
+        foreach (var step in race.HasFault || _interacting.IsSupersetOf(_actors) ? [] : race.Steps)
         {
             if (_actors.Count == 1
                 || race.Steps.Exists(other => other.Choice.Actor != step.Choice.Actor && other.Footprint.Overlaps(step.Footprint)))

@@ -23,11 +23,15 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     /// <summary>The number of runs after a failure in which the search looks for a shorter one.</summary>
     private const int ShorteningRuns = 40;
 
+    /// <summary>The number of characters that a message shows of a list of steps.</summary>
+    private const int MaxListLength = 200;
+
     /// <summary>The time after a failure in which the search looks for a shorter one.</summary>
     private static readonly TimeSpan ShorteningTime = TimeSpan.FromSeconds(10);
 
     private readonly ExecutionContext? _caller = ExecutionContext.Capture();
     private readonly long _start = TimeProvider.System.GetTimestamp();
+    private readonly HashSet<int> _behaviors = [];
     private SteppedServer? _server;
     private Coverage _coverage = new(Pace.Fast);
     private ExpirationCheck _expirations = new();
@@ -78,6 +82,16 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         ? (choices.Length, choices.Zip(choices.Skip(1)).Count(pair => pair.First.Actor != pair.Second.Actor))
         : default;
 
+    /// <summary>Compares the search's first run with the very first run, which made the same choices unless an actor stalled.</summary>
+    private static string? Compare(Run first, Run repeated)
+    {
+        static string Describe(Run run) => string.Join(", ", run.Race?.Steps.Select(step => $"{step.Choice} {step.Footprint.Name}") ?? []);
+        return first.Race!.Stalled.Count > 0 || Describe(first) == Describe(repeated)
+            ? null
+            : $"A run had the steps [{Text.Shorten(Describe(repeated), MaxListLength)}] "
+                + $"instead of [{Text.Shorten(Describe(first), MaxListLength)}].";
+    }
+
     /// <summary>Searches at the fastest pace that may work, and starts again at a slower one if the runs aren't repeatable.</summary>
     private ExplorationResult Search()
     {
@@ -87,13 +101,18 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             (_coverage, _divergence) = (new(pace), null);
             serial.ForEach(_coverage.Add);
             var ignoresDivergence = options.AllowInconclusive && pace != Pace.Fast;
-            var (failed, isComplete) = serial[^1].Failure is null ? SearchAllOrders(pace, ignoresDivergence) : (serial[^1], false);
+            var (failed, isComplete) = serial[^1].Failure is null
+                ? SearchAllOrders(serial[0], pace, ignoresDivergence)
+                : (serial[^1], false);
 
             // A failure that the same choices don't repeat may come from background work that was given too little time.
             divergence = _divergence ?? (isComplete ? null : divergence);
             if (failed is not null && CheckExpirations(Repeat(GetChoices(failed), pace, out _)) is { Failure: not null } confirmed)
             {
-                return Fail(confirmed, isRepeatable: true);
+                // The first run has passed, so it can fail now only if something has changed since.
+                return failed == serial[0] || Execute(new FixedSchedule([]), options, maxFaults: 0, Pace.Slow).Failure is not { } leak
+                    ? Fail(confirmed, isRepeatable: true)
+                    : ReportDivergence(failed: null, $"The first run passed, but failed when it was repeated: {leak.Summary}");
             }
 
             unconfirmed = failed ?? (isComplete && _divergence is null ? null : unconfirmed);
@@ -116,14 +135,14 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         do
         {
             runs.Add(Execute(new FixedSchedule([], runs.Count), options, maxFaults: 0, pace.OrSlower(Pace.Slow)));
-            _expirations.AddSerialRun(runs[^1].Race?.Expirations ?? new([], [], []));
+            _expirations.AddSerialRun(runs[^1].Race?.Expirations ?? new());
         }
         while (runs[^1] is { Failure: null, Race: { IsTooLong: false } race } && runs.Count < race.Actors.Count);
         return runs;
     }
 
     /// <summary>Searches with no fault, and then with one more at a time. Returns the shortest failure that it finds.</summary>
-    private (Run? Failed, bool IsComplete) SearchAllOrders(Pace pace, bool ignoresDivergence)
+    private (Run? Failed, bool IsComplete) SearchAllOrders(Run firstRun, Pace pace, bool ignoresDivergence)
     {
         List<Run> failures = [];
         var (lastRun, deadline) = (int.MaxValue, TimeSpan.MaxValue);
@@ -140,6 +159,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
 
                 var run = CheckExpirations(Execute(search, options, faults, pace));
                 (hasNext, _divergence) = (search.MoveNext(), _divergence ?? search.Divergence);
+                _divergence ??= faults == 0 && _coverage.Runs == firstRun.Race!.Actors.Count ? Compare(firstRun, run) : null;
                 _coverage.Add(run);
                 failures.AddRange(run.Failure is null ? [] : [run]);
                 if (failures is [var first] && first == run)
@@ -169,7 +189,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     {
         // The replayed run comes first, so that it's the one that reaches a breakpoint.
         var run = Repeat(Choice.Parse(token), Pace.Slowest, out var divergence);
-        if (run.Failure is null && divergence is null && options.CheckExpirations && run.Race!.Expirations.PermanentAfter.Any())
+        if (run.Failure is null && divergence is null && options.CheckExpirations && run.Race!.Expirations.Permanent.Count > 0)
         {
             RunSerially(Pace.Slow);
             CheckExpirations(run);
@@ -177,9 +197,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
 
         _coverage.Add(run);
         const string advice = $"To search all runs, remove {nameof(ExplorerOptions)}.{nameof(ExplorerOptions.Replay)}.";
-        return run.Failure is not null ? Fail(run, isRepeatable: true)
-            : divergence is not null
+        return divergence is not null && run.Race is not null
                 ? Report(ExplorationOutcome.NotDeterministic, $"The token doesn't match the scenario. {divergence} {advice}")
+            : run.Failure is not null ? Fail(run, isRepeatable: true)
             : Report(ExplorationOutcome.Incomplete, $"The replayed run passed. {advice}\n\n{Trace.Write(run.Race!, run.Results)}");
     }
 
@@ -193,9 +213,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         }
 
         using var run = new Run(_server, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
-        run.Execute(Start, schedule, maxFaults, needsThreads: _hasSynchronousActor || schedule is FixedSchedule);
+        run.Execute(Start, schedule, maxFaults, needsThreads: _hasSynchronousActor || schedule is FixedSchedule, _behaviors);
         _hasSynchronousActor |= run.Race is { HasSynchronousActor: true };
-        _divergence ??= run.HasLateCall || (pace == Pace.Fast && run.NeededPace != pace)
+        _divergence ??= run.HasLateCall || run.NeededPace.Quiet > pace.Quiet
             ? "An actor's background work sent a command after the race."
             : null;
         return run;
@@ -212,10 +232,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
 
     private Run CheckExpirations(Run run)
     {
-        run.Failure ??= run.Race is { IsTooLong: false } race && _expirations.FindPermanentKey(race.Expirations) is { } key
-            ? new($"The key '{Text.Shorten(key, 2 * Text.MaxLength)}' was left without an expiration. It has one when the actors run one "
-                + "at a time. Set a key and its expiration in one command, transaction, or script.")
-            : null;
+        run.Failure ??= run.Race is { IsTooLong: false } race && _expirations.FindProblem(race.Expirations) is { } text ? new(text) : null;
         return run;
     }
 
@@ -249,7 +266,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         string?[] paragraphs =
         [
             $"The exploration failed after {CountRuns()}. {failure.Text}",
-            failure.Exception is { } exception ? $"{exception.GetType().Name}: {exception.Message}" : null,
+            failure.Exception is null ? null : failure.Summary,
             run.Race is null ? null : Trace.Write(run.Race, run.Results),
             run.Race is null ? null
                 : isRepeatable ? $"To repeat this run, pass new {nameof(ExplorerOptions)} {{ {nameof(options.Replay)} = \"{token}\" }}."

@@ -27,6 +27,8 @@ internal static class Trace
             .. rows.Select(row => $"  {string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column])))}".TrimEnd()),
             string.Empty,
             string.Join(' ', race.Actors.Select(actor => $"{actor.Name} {Describe(results[actor.Index], race.Hung.Contains(actor))}.")),
+            .. race.Steps.Where(step => step.Choice.Actor >= Choice.MaxActors).Take(1)
+                .Select(_ => "M1, M2, and so on are the message handlers of the first, second, and further connection strings."),
             .. split.Take(1).Select(one =>
                 $"Step {one.Index + 1} was pipelined with that actor's next command, so little time passes between them in practice."),
         ]);

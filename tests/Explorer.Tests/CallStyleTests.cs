@@ -88,6 +88,93 @@ public sealed class CallStyleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task A_lock_that_outlives_its_holder_must_expire(bool expires)
+    {
+        var failure = await Record.ExceptionAsync(() => RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                async Task WorkAsync(IDatabase db)
+                {
+                    while (!await db.StringSetAsync("lock", 1, expires ? TimeSpan.FromMilliseconds(20) : null, When.NotExists))
+                    {
+                    }
+
+                    await db.KeyDeleteAsync("lock");
+                }
+
+                var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+                Assert.Contains(await run.TryRaceAsync(() => WorkAsync(a), () => WorkAsync(b)), result => result.Succeeded || !expires);
+            },
+            new() { Faults = ExplorerFaults.Crash }));
+
+        Assert.True(expires ? failure is null : failure?.Message.Contains("never expires", StringComparison.Ordinal), failure?.Message);
+    }
+
+    [Fact]
+    public Task A_lock_is_released_after_a_reset() => RedisExplorer.ExploreAsync(async run =>
+    {
+        static async Task WorkAsync(IDatabase db, bool isFirst)
+        {
+            _ = await db.LockTakeAsync("lock", isFirst, TimeSpan.FromMinutes(5)) || !isFirst ? 0 : throw new TimeoutException();
+            try
+            {
+                await db.StringIncrementAsync("n");
+            }
+            finally
+            {
+                await db.LockReleaseAsync("lock", isFirst);
+            }
+        }
+
+        var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+        await run.TryRaceAsync(() => WorkAsync(a, isFirst: true), () => WorkAsync(b, isFirst: false));
+    });
+
+    [Fact]
+    public async Task Reads_of_similar_keys_are_not_taken_for_polling()
+    {
+        await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                static async Task BookAsync(IDatabase db)
+                {
+                    var seat = 10_000_000;
+                    while (await db.KeyExistsAsync($"seat:{seat}") || seat < 10_000_007)
+                    {
+                        seat++;
+                    }
+
+                    Assert.Equal(1, await db.StringIncrementAsync($"seat:{seat}"));
+                }
+
+                var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+                await run.RaceAsync(() => BookAsync(a), () => BookAsync(b));
+            },
+            NoFaults with { AllowInconclusive = true }));
+    }
+
+    [Fact]
+    public async Task The_message_handlers_of_two_clients_race_with_each_other()
+    {
+        var failure = await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(async run =>
+        {
+            var (publisher, channel) = (await run.OpenAsync(), RedisChannel.Literal("orders"));
+            foreach (var redis in new[] { await run.ConnectAsync(), await run.ConnectAsync() })
+            {
+                var (db, messages) = (redis.GetDatabase(), await redis.GetSubscriber().SubscribeAsync(channel));
+                messages.OnMessage(async _ => await db.StringSetAsync("n", (long)await db.StringGetAsync("n") + 1));
+            }
+
+            await run.RaceAsync(() => publisher.PublishAsync(channel, 1));
+            Assert.Equal(2, await publisher.StringGetAsync("n"));
+        }));
+
+        Assert.Equal("A.M2.M3.M3.M2", failure.Result.Token);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task A_lost_wake_up_is_a_hang(bool subscribesFirst)
     {
         var failure = await Record.ExceptionAsync(() => RedisExplorer.ExploreAsync(

@@ -15,7 +15,7 @@ public sealed class ReductionTests
         (db, key, _) => db.ExecuteAsync("DEL", key),
         (db, key, _) => db.ExecuteAsync("PERSIST", key),
         (db, _, _) => db.ExecuteAsync("DBSIZE"),
-        (db, key, _) => db.ExecuteAsync("COPY", key, "y"),
+        (db, key, _) => db.ExecuteAsync("COPY", key, key == "x" ? "y" : "x"),
         (db, key, value) => db.ExecuteAsync("EVAL", $"return redis.call('GETSET', '{key}', ARGV[1])", 0, value),
         (db, _, value) => db.ExecuteAsync("XREADGROUP", "GROUP", "g", value, "COUNT", 1, "STREAMS", "s", ">"),
         async (db, key, value) =>

@@ -54,7 +54,7 @@ public sealed class SearchTests
 
     [Theory]
     [InlineData("A.B.A-drop-reply")]
-    [InlineData("H-failover3.B-eviction12")]
+    [InlineData("H-failover3.M12.B-eviction12")]
     public void A_token_round_trips(string token) => Assert.Equal(token, Choice.Format(Choice.Parse($" \"{token}\"\r\n")));
 
     [Theory]

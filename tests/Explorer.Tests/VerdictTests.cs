@@ -26,6 +26,7 @@ public sealed class VerdictTests
     [InlineData("replay", ExplorationOutcome.Incomplete, "replayed run passed")]
     [InlineData("stale token", ExplorationOutcome.NotDeterministic, "Step 2, A, wasn't possible")]
     [InlineData("random", ExplorationOutcome.NotDeterministic, "instead of")]
+    [InlineData("always throws", ExplorationOutcome.Incomplete, "Actor B never succeeded")]
     [InlineData("separate keys", ExplorationOutcome.NoSharedState, "Actors A and B used no key")]
     [InlineData("one connection", ExplorationOutcome.SharedConnection, "once for each actor")]
     public async Task A_search_that_proves_nothing_throws_unless_that_is_allowed(string flaw, ExplorationOutcome outcome, string text)
@@ -35,7 +36,7 @@ public sealed class VerdictTests
         {
             var (a, isOdd) = (await run.OpenAsync(), runs++ % 2 == 1);
             var b = flaw == "one connection" ? a : await run.OpenAsync();
-            await run.RaceAsync(
+            await run.TryRaceAsync(
                 async () =>
                 {
                     do
@@ -44,7 +45,8 @@ public sealed class VerdictTests
                     }
                     while (flaw == "endless");
                 },
-                () => b.ExecuteAsync(flaw == "random" && isOdd ? "DECR" : "INCR", flaw == "separate keys" ? "m" : "n"));
+                () => b.ExecuteAsync(
+                    flaw == "random" && isOdd ? "DECR" : flaw == "always throws" ? "INCRBY" : "INCR", flaw == "separate keys" ? "m" : "n"));
         }
 
         var options = new ExplorerOptions
@@ -100,6 +102,15 @@ public sealed class VerdictTests
         Assert.IsType<Xunit.Sdk.NullException>(failure.InnerException);
     }
 
+    [Fact]
+    public Task An_actor_may_throw_because_of_the_fault_of_another() => RedisExplorer.ExploreAsync(async run =>
+    {
+        var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+        await run.RaceAsync(
+            () => a.ListRightPushAsync("jobs", "job"),
+            async () => _ = (await b.ExecuteAsync("BLPOP", "jobs", 1)).IsNull ? throw new TimeoutException() : 0);
+    });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -123,6 +134,11 @@ public sealed class VerdictTests
             (await Assert.ThrowsAnyAsync<Exception>(() => RedisExplorer.ExploreAsync(scenario))).Message;
 
         Assert.Contains("must call RaceAsync", await FailAsync(run => run.ConnectAsync()));
+        Assert.Contains("and await it", await FailAsync(async run =>
+        {
+            var db = await run.OpenAsync();
+            _ = run.RaceAsync(() => db.StringIncrementAsync("n"));
+        }));
         Assert.Contains("from 1 to 8 actors", await FailAsync(run => run.RaceAsync()));
         Assert.Contains("only one race", await FailAsync(async run =>
         {
@@ -135,6 +151,34 @@ public sealed class VerdictTests
             await run.TryRaceAsync(() => db.StringIncrementAsync("n"));
             await db.StringGetAsync("n");
         }));
+    }
+
+    [Theory]
+    [InlineData("run", "ExplorerRun has ended")]
+    [InlineData("connection", "ObjectDisposedException")]
+    [InlineData("counter", "failed when it was repeated")]
+    [InlineData("flag", "[A INCR, B INCR] instead of [A GET, A INCR, B INCR]")]
+    public async Task State_that_survives_a_run_is_neither_a_pass_nor_a_race(string state, string text)
+    {
+        var (firstRun, firstDb, runs) = (default(ExplorerRun), default(IDatabase), 0);
+        var failure = await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(async run =>
+        {
+            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+            (firstRun, firstDb, runs) = (firstRun ?? run, firstDb ?? a, runs + 1);
+            await run.RaceAsync(
+                async () =>
+                {
+                    await (state == "run" ? firstRun.AccessAsync("database")
+                        : state == "flag" && runs == 1 ? a.StringGetAsync("n")
+                        : Task.CompletedTask);
+                    await (state == "connection" ? firstDb : a).StringIncrementAsync("n");
+                },
+                () => b.StringIncrementAsync("n"));
+            Assert.False(state == "counter" && runs > 1);
+        }));
+
+        Assert.Equal(ExplorationOutcome.NotDeterministic, failure.Result.Outcome);
+        Assert.Contains(text, failure.Message);
     }
 
     [Fact]

@@ -11,9 +11,9 @@ internal sealed record Access(string State, string? Site)
 
 /// <summary>Runs one operation of a race, and tracks the threads that are executing its code.</summary>
 /// <param name="index">The position of the actor in the race.</param>
-/// <param name="body">The operation.</param>
+/// <param name="body">The operation, or null if the actor represents the message handlers of a client.</param>
 /// <param name="wake">Tells the scheduler that the actor's state has changed.</param>
-internal sealed class Actor(int index, Func<Task> body, Action wake)
+internal sealed class Actor(int index, Func<Task>? body, Action wake)
 {
     /// <summary>The name of the thread on which StackExchange.Redis 3 waits for data. It inherits the context of its creator.</summary>
     private const string ReaderThread = "SE.Redis Sync Reader";
@@ -22,7 +22,7 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private readonly ConcurrentDictionary<Thread, bool> _threads = new(concurrencyLevel: 1, capacity: 3);
-    private volatile bool _isFinished;
+    private volatile bool _isFinished = body is null;
     private volatile bool _isWatched;
     private volatile bool _hasReturnedTask;
 
@@ -32,6 +32,11 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     public int Index => index;
 
     public string Name => Choice.GetActorName(index);
+
+    public bool IsHandler => body is null;
+
+    /// <summary>Gets or sets the number of commands that the server has run for the actor.</summary>
+    public int Steps { get; set; }
 
     public ConcurrentQueue<Access> Accesses { get; } = [];
 
@@ -63,7 +68,7 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
     /// <summary>
     /// Gets a value indicating whether the operation has returned its task, which a synchronous one does only at its end.
     /// </summary>
-    public bool HasReturnedTask => _hasReturnedTask;
+    public bool HasReturnedTask => _hasReturnedTask || IsHandler;
 
     /// <summary>Starts the actor.</summary>
     /// <param name="needsThread">Whether to use a new thread, because a synchronous library can keep state in its thread.</param>
@@ -104,7 +109,7 @@ internal sealed class Actor(int index, Func<Task> body, Action wake)
         Ambient.Value = this;
         try
         {
-            var task = body();
+            var task = body!();
             _hasReturnedTask = true;
             await task.ConfigureAwait(false);
         }

@@ -28,6 +28,7 @@ internal sealed class Client : IDisposable
     private readonly ConcurrentQueue<ConnectionMultiplexer> _multiplexers = [];
     private volatile Actor[] _users = [];
     private volatile bool _isReleased;
+    private volatile bool _isReconnecting;
 
     /// <summary>Initializes a new instance, and starts listening.</summary>
     /// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>
@@ -68,6 +69,9 @@ internal sealed class Client : IDisposable
     /// <summary>Gets or sets the call of the last command. It also applies to further commands of that call, as in a transaction.</summary>
     public Call? LastCall { get; set; }
 
+    /// <summary>Gets or sets the actor that represents the client's message handlers, or null if they haven't sent a command.</summary>
+    public Actor? Handlers { get; set; }
+
     /// <summary>Gets the channels and patterns that the client has ever subscribed to.</summary>
     public HashSet<string> Channels { get; } = new(StringComparer.Ordinal);
 
@@ -76,6 +80,9 @@ internal sealed class Client : IDisposable
 
     /// <summary>Gets a value indicating whether a command is waiting for its turn or for data.</summary>
     public bool IsWaiting => Connections.Exists(connection => connection.Held.Count > 0 || connection.IsBlocked);
+
+    /// <summary>Gets or sets a value indicating whether a connection was reset, so that the next call must wait for a new one.</summary>
+    public bool IsReconnecting { get => _isReconnecting; set => _isReconnecting = value; }
 
     public bool CanFlush => !_multiplexers.IsEmpty;
 
@@ -103,12 +110,19 @@ internal sealed class Client : IDisposable
             AddUser(actor);
         }
 
+        _onCall(this, actor);
+
+        // StackExchange.Redis can deadlock until its timeout if it sends a conditional transaction just as it reconnects.
+        if (IsReconnecting && !IsStopped)
+        {
+            FlushAsync().GetAwaiter().GetResult();
+            IsReconnecting = false;
+        }
+
         if (Calls.Count < MaxCalls)
         {
             Calls.Enqueue(new(actor, _traced is null ? null : CallSite.Find(actor, _traced)));
         }
-
-        _onCall(this, actor);
     }
 
     /// <summary>Sends a <c>PING</c> behind all earlier commands. When it completes, the client has also read all earlier replies.</summary>

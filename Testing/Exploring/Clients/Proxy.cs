@@ -47,9 +47,9 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
             if (_isDisposed || ++_created > MaxClients)
             {
                 client.Dispose();
-                throw new InvalidOperationException(_isDisposed
-                    ? "The run has ended. Create the connections inside the scenario, and don't keep them for another run."
-                    : $"A run can have at most {MaxClients} connection strings.");
+                throw _isDisposed
+                    ? new RunEndedException()
+                    : new InvalidOperationException($"A run can have at most {MaxClients} connection strings.");
             }
 
             ClientHooks.Add(client);
@@ -205,12 +205,17 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     {
         Signal();
         var call = client.Calls.TryDequeue(out var next) ? next : client.LastCall;
-        var actor = call?.Actor ?? client.LastCall?.Actor ?? Resumed;
-        if (actor is not null)
+        var isHandler = next is { Actor: null } && Resumed is not null
+            && (client.Channels.Count > 0 || (client.Users.Count == 0 && Clients.Exists(other => other.Channels.Count > 0)));
+        var actor = isHandler ? GetHandlers(client) : call?.Actor ?? client.LastCall?.Actor ?? Resumed;
+        if (actor is { IsHandler: false })
         {
             client.AddUser(actor);
         }
 
         return client.LastCall = new(actor, call?.Site);
     }
+
+    /// <summary>Returns the actor for a client's message handlers. It's numbered in the order in which clients are created.</summary>
+    private Actor GetHandlers(Client client) => client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, Wake);
 }

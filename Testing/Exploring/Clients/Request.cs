@@ -61,9 +61,10 @@ internal sealed class Request
 
     public bool MayPublish => Name is "PUBLISH" or "SPUBLISH" || Queued.Any(one => one.MayPublish);
 
-    /// <summary>Gets the whole command without the IDs and timestamps that can differ when an actor repeats it.</summary>
-    public string Signature => field ??= Text.Mask(string.Join(' ', Queued.Prepend(this).SelectMany(request => request.Arguments)
-        .Select(argument => Encoding.Latin1.GetString(argument, 0, Math.Min(argument.Length, MaxComparedBytes)))));
+    /// <summary>Gets text that is the same when an actor repeats the command. An attempt to write can have a new ID or timestamp.</summary>
+    public string Signature => field ??= string.Join(' ', Queued.Prepend(this).SelectMany(request => request.Arguments)
+        .Select(argument => Encoding.Latin1.GetString(argument, 0, Math.Min(argument.Length, MaxComparedBytes)))
+        .Select(argument => MayWrite ? Text.Mask(argument) : argument).Concat(GetKeys(database: 0).Select(key => key.Name)));
 
     public IEnumerable<Key> GetKeys(int database) =>
         Queued.Prepend(this).SelectMany(request => request._keys).Select(key => key with { Database = database }).Distinct();

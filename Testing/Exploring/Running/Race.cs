@@ -14,12 +14,12 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     private const int MaxTimeouts = 3;
 
     /// <summary>
-    /// The time for which actors may poll after a fault. What they're waiting for may never come, which isn't their fault.
+    /// The time for which actors may poll after a fault. What they're waiting for may never happen.
     /// </summary>
     private static readonly TimeSpan PollingAfterFault = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The time that a new connection is held back, so that an actor always meets its reset before its client reconnects.
+    /// The time that a new connection is held back, so that an actor always sees the reset before its client reconnects.
     /// </summary>
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(50);
 
@@ -35,7 +35,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Gets the actors that didn't finish although they didn't crash.</summary>
     public IReadOnlyList<Actor> Hung { get; private set; } = [];
 
-    public Expirations Expirations { get; private set; } = new([], [], []);
+    public Expirations Expirations { get; private set; } = new();
 
     public bool HasFault => _faults > 0;
 
@@ -45,6 +45,9 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Gets a value indicating whether an actor has taken a step after it had finished.</summary>
     public bool HasBackgroundStep { get; private set; }
 
+    /// <summary>Gets a value indicating whether one of several polling actors went on by itself, so that it only seemed to poll.</summary>
+    public bool HasSkippedOrders { get; private set; }
+
     public bool IsTooLong => Steps.Count >= MaxSteps;
 
     /// <summary>Gets the actors that had to wait because they were polling.</summary>
@@ -52,6 +55,8 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
 
     /// <summary>Gets the actors that were passed over because they were waiting for something other than Redis.</summary>
     public HashSet<Actor> Stalled { get; } = [];
+
+    private IEnumerable<Actor> WithHandlers => actors.Concat(proxy.Clients.Select(client => client.Handlers).OfType<Actor>());
 
     /// <summary>Runs the race until every actor has finished or can't continue.</summary>
     /// <param name="schedule">Chooses the steps.</param>
@@ -83,17 +88,24 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         }
 
         Hung = [.. actors.Where(actor => !actor.IsOver)];
+        var awaited = Hung.Select(_stepper.FindConnection).SelectMany(one => one?.Next!.GetKeys(one.Database) ?? []).ToArray();
         Hung.ToList().ForEach(actor => _stepper.Crash(actor, new(string.Empty)));
         var after = options.CheckExpirations ? server.ListKeys() : [];
-        static string[] GetNames(Dictionary<Key, long> keys, bool expire) =>
-            [.. keys.Where(key => key.Value > 0 == expire).Select(key => $"{key.Key}")];
-        Expirations = new(
-            [.. _stepper.Expiring.Select(key => $"{key}"), .. GetNames(before, expire: true), .. GetNames(after, expire: true)],
-            GetNames(before, expire: false),
-            GetNames(after, expire: false));
+        static string[] GetNames(IEnumerable<Key> keys) => [.. keys.Select(key => $"{key}")];
+        Expirations = new()
+        {
+            Expiring = GetNames(before.Concat(after).Where(key => key.Value > 0).Select(key => key.Key).Concat(_stepper.Expiring)),
+            MeantToStay = GetNames(before.Where(key => key.Value == 0).Select(key => key.Key).Concat(_stepper.Persisted)),
+            Permanent = GetNames(after.Where(key => key.Value == 0).Select(key => key.Key)),
+            Awaited = GetNames(awaited),
+        };
     }
 
-    private List<Actor> ListReady() => [.. actors.Where(actor => _stepper.CanStep(actor) && !IsPolling(actor))];
+    /// <summary>Returns a hash of the commands that an actor has sent, and of whether each changed anything.</summary>
+    public int GetBehavior(Actor actor) => Steps.Where(step => step.Choice.Actor == actor.Index).Aggregate(
+        actor.Index, (hash, step) => HashCode.Combine(hash, step.Footprint.Name, step.Footprint.Writes.Count > 0));
+
+    private List<Actor> ListReady() => [.. WithHandlers.Where(actor => _stepper.CanStep(actor) && !IsPolling(actor))];
 
     private bool IsPolling(Actor actor) =>
         Steps.Count >= PollingDetector.MaxAttempts && _stepper.FindConnection(actor) is { Next: { } next }
@@ -101,7 +113,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
 
     private Step Take(Choice choice, bool canFailOver)
     {
-        var actor = actors[choice.Actor];
+        var actor = WithHandlers.First(one => one.Index == choice.Actor);
         var wasFinished = actor.IsFinished;
         var isConcurrent = waiter.CountWaiting(actor) > 1;
         var (signals, client) = (proxy.Signals, _stepper.FindConnection(actor)?.Client);
@@ -133,16 +145,22 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     private bool WaitForProgress()
     {
         // Further attempts of a polling actor aren't steps. Their number depends on the actor's own timeout.
-        var start = TimeProvider.System.GetTimestamp();
+        var (start, serverStart) = (TimeProvider.System.GetTimestamp(), server.Now);
         var limit = HasFault && !actors.Any(actor => actor.IsStalled && !actor.IsOver) ? PollingAfterFault : options.HangTimeout;
         bool CanContinue() => actors.Any(_stepper.CanStep) || actors.Any(actor => actor.IsStalled && waiter.IsWaiting(actor));
         while (!actors.All(actor => actor.IsOver) && TimeProvider.System.GetElapsedTime(start) < limit
             && waiter.Until(CanContinue, actors.Any(actor => actor.IsStalled && !actor.IsOver) ? options.HangTimeout : TimeSpan.Zero))
         {
+            // The server's clock keeps up meanwhile, because an actor may be waiting for a key to expire.
+            var expired = new Footprint(string.Empty);
+            server.AdvanceTo(serverStart + (long)TimeProvider.System.GetElapsedTime(start).TotalMilliseconds, expired);
+            _polling.Record(actor: -1, string.Empty, expired);
             waiter.Settle(actors, mayHaveBackgroundWork: false);
             foreach (var actor in actors.Where(actor => ListReady().Count == 0 && _stepper.CanStep(actor)))
             {
+                var hasRival = actors.Count(_stepper.CanStep) > 1;
                 Take(new(actor.Index), canFailOver: false);
+                HasSkippedOrders |= hasRival && !HasFault && ListReady().Contains(actor);
             }
 
             if (ListReady().Count > 0)

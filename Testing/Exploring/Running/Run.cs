@@ -10,12 +10,18 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// <summary>Describes why a run failed.</summary>
 /// <param name="Text">A sentence that describes the failure.</param>
 /// <param name="Exception">The exception, or null if there is none.</param>
-internal sealed record Failure(string Text, Exception? Exception = null);
+internal sealed record Failure(string Text, Exception? Exception = null)
+{
+    /// <summary>Gets the type and the message of the exception, or the text if there is none.</summary>
+    public string Summary => Exception is null ? Text : $"{Exception.GetType().Name}: {Exception.Message}";
+}
 
 /// <summary>Runs a scenario once: its setup, its race, its assertions, and the cleanup.</summary>
 /// <remarks>The scenario runs on the thread pool, and its calls to this class only leave messages for the scheduler's thread.</remarks>
 internal sealed class Run : IDisposable
 {
+    private const string MissingRace = $"The scenario must call {nameof(ExplorerRun.RaceAsync)}, and await it.";
+
     /// <summary>The shortest timeout for the code before and after the race.</summary>
     private static readonly TimeSpan MinScenarioTimeout = TimeSpan.FromSeconds(30);
 
@@ -31,6 +37,7 @@ internal sealed class Run : IDisposable
     private readonly TaskCompletionSource<(Actor[] Actors, bool ReturnsFailures)> _requested = new();
     private readonly TaskCompletionSource<IReadOnlyList<ActorResult>> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isRacing;
+    private volatile bool _isDisposed;
     private volatile bool _isChecking;
     private volatile bool _hasLateCall;
     private volatile bool _usesStoppedClient;
@@ -92,6 +99,11 @@ internal sealed class Run : IDisposable
 
     public Task AccessAsync(string state)
     {
+        if (_isDisposed)
+        {
+            throw new RunEndedException();
+        }
+
         if (!_isRacing || (Actor.Current ?? _proxy.Resumed) is not { } actor)
         {
             return Task.CompletedTask;
@@ -109,15 +121,15 @@ internal sealed class Run : IDisposable
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
     /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
+    /// <param name="behaviors">What the actors have done in earlier runs. A new path can start background work that they didn't.</param>
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
-    public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads)
+    public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads, HashSet<int> behaviors)
     {
         var scenario = start(new ExplorerRun(this));
         _waiter.Until(Task.WhenAny(scenario, _requested.Task), ScenarioTimeout);
         if (!_requested.Task.IsCompleted)
         {
-            Failure = GetFailure(scenario, "before")
-                ?? throw new InvalidOperationException($"The scenario must call {nameof(ExplorerRun.RaceAsync)}, and await it.");
+            Failure = GetFailure(scenario, "before") ?? throw new InvalidOperationException(MissingRace);
             CleanUp(scenario);
             return;
         }
@@ -126,8 +138,19 @@ internal sealed class Run : IDisposable
         _waiter.Flush(client => !client.Calls.IsEmpty);
         (Race, _isRacing) = (new Race(actors, _server, _proxy, _waiter, _options), true);
         Race.Run(schedule, maxFaults, needsThreads);
+        var known = behaviors.Count;
+        behaviors.UnionWith(Race.Actors.Select(Race.GetBehavior));
+        if (behaviors.Count > known)
+        {
+            _waiter.WatchForLateWork(actors);
+        }
+
         Results = Array.ConvertAll(actors, GetResult);
         (_proxy.Resumed, _isRacing) = (null, false);
+        if (scenario.IsCompleted)
+        {
+            throw new InvalidOperationException(MissingRace, scenario.Exception?.InnerException);
+        }
 
         Failure = Race.IsTooLong ? null : FindFailure(Race, returnsFailures);
         IsUnchecked = Failure is null && !returnsFailures && Results.Any(result => !result.Succeeded);
@@ -154,6 +177,7 @@ internal sealed class Run : IDisposable
 
     public void Dispose()
     {
+        _isDisposed = true;
         _ended.TrySetCanceled();
         _proxy.Dispose();
 
@@ -171,9 +195,20 @@ internal sealed class Run : IDisposable
         && (name.Contains("Assert", StringComparison.Ordinal) || name.StartsWith("Xunit.", StringComparison.Ordinal)
             || (exception.InnerException is { } inner && IsAssertion(inner)));
 
+    /// <summary>Determines whether an actor's exception fails the run, as opposed to being a result that the scenario can check.</summary>
+    private static bool IsFailure(Actor actor, Race race, bool returnsFailures) => actor.Exception switch
+    {
+        null => false,
+        var exception when exception is RunEndedException || IsAssertion(exception) => true,
+        _ when actor.IsStopped || actor.Faults != ExplorerFaults.None => false,
+        NullReferenceException or InvalidCastException or IndexOutOfRangeException => true,
+
+        // One actor's fault can make another give up, for example on a lock that was never released.
+        _ => !returnsFailures && !race.Steps.Exists(step => (step.Choice.Fault & ExplorerFaults.Default) != ExplorerFaults.None),
+    };
+
     private static Failure? FindFailure(Race race, bool returnsFailures) =>
-        race.Actors.FirstOrDefault(actor => actor.Exception is { } exception
-            && (IsAssertion(exception) || (!returnsFailures && !actor.IsStopped && actor.Faults == ExplorerFaults.None))) is { } failed
+        race.Actors.FirstOrDefault(actor => IsFailure(actor, race, returnsFailures)) is { } failed
             ? new($"Actor {failed.Name} threw an exception.", failed.Exception)
             : race is { HasFault: false, Hung: [var hung, ..] }
                 ? new($"Actor {hung.Name} didn't finish, although no fault was injected. If it's only slow, increase "

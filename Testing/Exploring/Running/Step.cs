@@ -18,6 +18,6 @@ internal sealed record Step(Choice Choice, Footprint Footprint, string? Site)
     /// <summary>Gets a value indicating whether the client had already sent its next command.</summary>
     public bool IsPipelined { get; init; }
 
-    /// <summary>Gets what the fault affected, such as the key that expired, or null if its name says it all.</summary>
+    /// <summary>Gets what the fault affected, such as the key that expired, or null if there is nothing to add.</summary>
     public string? Detail { get; init; }
 }

@@ -19,13 +19,17 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
     /// <summary>Gets the keys that have had an expiration after a step.</summary>
     public HashSet<Key> Expiring { get; } = [];
 
+    /// <summary>Gets the keys whose expiration an actor has removed on purpose.</summary>
+    public HashSet<Key> Persisted { get; } = [];
+
     /// <summary>Returns the connection that has an actor's next command, or null if there is none.</summary>
     public Connection? FindConnection(Actor actor) => proxy.Connections.FirstOrDefault(connection => connection.Next?.Call!.Actor == actor);
 
     public bool CanStep(Actor actor) => !actor.IsStopped && (!actor.Accesses.IsEmpty || FindConnection(actor) is not null);
 
     /// <summary>Returns the faults of the options that would make a difference to an actor's next step.</summary>
-    public IEnumerable<Choice> GetFaults(Actor actor) => ListFaults(actor).Where(choice => options.Faults.HasFlag(choice.Fault));
+    public IEnumerable<Choice> GetFaults(Actor actor) =>
+        actor.IsHandler ? [] : ListFaults(actor).Where(choice => options.Faults.HasFlag(choice.Fault));
 
     /// <summary>Performs a step.</summary>
     /// <param name="actor">The actor.</param>
@@ -152,10 +156,17 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         else if (fault != ExplorerFaults.DropRequest)
         {
             connection.Forward();
-            server.Run(footprint);
+            server.Run(footprint, seed: (request.Call!.Actor!.Index * Race.MaxSteps) + request.Call.Actor.Steps++);
             reply = connection.Server.TakeOutput();
+            if (request.Name == "XREADGROUP" && reply is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..])
+            {
+                // There was nothing to deliver, so the consumer group hasn't changed.
+                footprint.Writes.Clear();
+            }
+
             footprint.Reads.UnionWith(keys.Select(key => $"{key}"));
             footprint.IsGlobal |= request.IsSubscription;
+            Persisted.UnionWith(request.Queued.Prepend(request).Any(one => one.Name == "PERSIST") ? keys : []);
             Expiring.UnionWith(keys.Where(key => server.GetExpiration(key) > 0));
         }
 
@@ -172,6 +183,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         else if (fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
         {
             footprint.IsGlobal |= connection.Client.Users.Count > 1 || connection.Client.Channels.Count > 0;
+            connection.Client.IsReconnecting = true;
             proxy.Close(connection);
         }
         else

@@ -111,7 +111,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         }
     }
 
-    /// <summary>Waits until the selected clients have sent everything. Returns false if a client can't be asked.</summary>
+    /// <summary>Waits until the selected clients have sent everything. Returns false if one of them can't be flushed.</summary>
     public bool Flush(Func<Client, bool> selector)
     {
         var canFlush = true;
@@ -129,6 +129,13 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         }
 
         return canFlush;
+    }
+
+    /// <summary>Waits briefly after a race, to see whether the actors have left delayed work behind.</summary>
+    public void WatchForLateWork(IReadOnlyList<Actor> actors)
+    {
+        var signals = proxy.Signals;
+        HasSeenLateWork |= actors.All(actor => !actor.IsStopped) && Until(() => signals != proxy.Signals, Pace.Slow.Quiet);
     }
 
     private bool HasSettled(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)

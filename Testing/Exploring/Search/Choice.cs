@@ -8,6 +8,7 @@ namespace RedisTopologies.Testing.Exploring.Search;
 /// <param name="Variant">The number of writes that a failover undoes, the position of the affected key, or 1 for other faults.</param>
 internal readonly record struct Choice(int Actor, ExplorerFaults Fault = ExplorerFaults.None, int Variant = 1)
 {
+    /// <summary>The maximum number of actors in a race. Higher indexes represent the message handlers of a client.</summary>
     public const int MaxActors = 8;
 
     private static readonly Dictionary<ExplorerFaults, string> FaultNames = new()
@@ -25,7 +26,8 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
 
     public string FaultName => IsFault ? FaultNames[Fault] : string.Empty;
 
-    public static string GetActorName(int actor) => $"{(char)('A' + actor)}";
+    public static string GetActorName(int actor) =>
+        actor < MaxActors ? $"{(char)('A' + actor)}" : string.Create(CultureInfo.InvariantCulture, $"M{actor - MaxActors + 1}");
 
     /// <summary>Returns the token of a run, such as <c>A.B.A-drop-reply</c>.</summary>
     public static string Format(IEnumerable<Choice> choices) => string.Join('.', choices);
@@ -41,11 +43,12 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
     private static Choice ParseChoice(string text)
     {
         var name = text.AsSpan(1).TrimEnd("0123456789").ToString();
+        var number = int.TryParse(text.AsSpan(1 + name.Length), CultureInfo.InvariantCulture, out var parsed) ? parsed : 1;
         var choice = new Choice(
-            text[0] - 'A',
+            text[0] == 'M' && name.Length == 0 ? MaxActors + number - 1 : text[0] - 'A',
             FaultNames.FirstOrDefault(fault => $"-{fault.Value}" == name).Key,
-            int.TryParse(text.AsSpan(1 + name.Length), CultureInfo.InvariantCulture, out var variant) && name.Length > 0 ? variant : 1);
-        return choice.Actor is >= 0 and < MaxActors && $"{choice}" == text
+            name.Length > 0 ? number : 1);
+        return choice.Actor >= 0 && $"{choice}" == text
             ? choice
             : throw new FormatException(
                 $"'{Text.Shorten(text)}' isn't a step of a replay token. Copy the token from a failure, as in 'A.B.A-drop-reply'.");

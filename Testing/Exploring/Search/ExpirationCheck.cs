@@ -1,12 +1,22 @@
 namespace RedisTopologies.Testing.Exploring.Search;
 
 /// <summary>Describes the expirations of the keys in one run.</summary>
-/// <param name="Expiring">The keys that had an expiration at any point in the race.</param>
-/// <param name="PermanentBefore">The keys that had no expiration before the race.</param>
-/// <param name="PermanentAfter">The keys that had no expiration after the race.</param>
-internal sealed record Expirations(IEnumerable<string> Expiring, IEnumerable<string> PermanentBefore, IEnumerable<string> PermanentAfter);
+internal sealed record Expirations
+{
+    /// <summary>Gets the keys that had an expiration at any point in the race.</summary>
+    public IReadOnlyList<string> Expiring { get; init; } = [];
 
-/// <summary>Finds keys that have lost their expiration, by comparing a run with those in which the actors ran one at a time.</summary>
+    /// <summary>Gets the keys that had no expiration before the race, and those that an actor passed to <c>PERSIST</c>.</summary>
+    public IReadOnlyList<string> MeantToStay { get; init; } = [];
+
+    /// <summary>Gets the keys that had no expiration after the race.</summary>
+    public IReadOnlyList<string> Permanent { get; init; } = [];
+
+    /// <summary>Gets the keys that an actor was still polling when the race ended.</summary>
+    public IReadOnlyList<string> Awaited { get; init; } = [];
+}
+
+/// <summary>Finds keys that lack an expiration, by comparing a run with those in which the actors ran one at a time.</summary>
 internal sealed class ExpirationCheck
 {
     private readonly HashSet<string> _expiring = new(StringComparer.Ordinal);
@@ -15,12 +25,19 @@ internal sealed class ExpirationCheck
     public void AddSerialRun(Expirations run)
     {
         _expiring.UnionWith(run.Expiring.Select(Text.Mask));
-        _permanent.UnionWith(run.PermanentBefore.Concat(run.PermanentAfter).Select(Text.Mask));
+        _permanent.UnionWith(run.MeantToStay.Concat(run.Permanent).Select(Text.Mask));
     }
 
-    /// <summary>Returns a key that was left without its expiration, or null if there is none.</summary>
-    public string? FindPermanentKey(Expirations run) => _expiring.Count == 0
-        ? null
-        : run.PermanentAfter.Where(key => Text.Mask(key) is var pattern && _expiring.Contains(pattern) && !_permanent.Contains(pattern))
-            .Min(StringComparer.Ordinal);
+    /// <summary>Returns a description of a key that should have an expiration, or null if there is none.</summary>
+    public string? FindProblem(Expirations run)
+    {
+        var left = run.Permanent.Except(run.MeantToStay).Where(key => !_permanent.Contains(Text.Mask(key))).Order(StringComparer.Ordinal);
+        static string Show(string key) => Text.Shorten(key, 2 * Text.MaxLength);
+        return left.FirstOrDefault(key => _expiring.Contains(Text.Mask(key))) is { } lost
+                ? $"The key '{Show(lost)}' was left without an expiration. It has one when the actors run one at a time. "
+                    + "Set a key and its expiration in one command, transaction, or script."
+            : left.Intersect(run.Awaited).FirstOrDefault() is { } stuck
+                ? $"An actor keeps waiting for the key '{Show(stuck)}', which was left behind and never expires. Give it an expiration."
+            : null;
+    }
 }

@@ -5,7 +5,7 @@ namespace RedisTopologies.Testing.Exploring.Search;
 internal sealed class PollingDetector
 {
     /// <summary>The number of times that a command is explored before its actor has to wait.</summary>
-    public const int MaxAttempts = 3;
+    public const int MaxAttempts = 5;
 
     private readonly List<(int Actor, string Command, Footprint Footprint)> _attempts = [];
 

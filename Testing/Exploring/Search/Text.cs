@@ -8,9 +8,8 @@ internal static partial class Text
     /// <summary>The default number of characters that are shown of a key or a value.</summary>
     public const int MaxLength = 32;
 
-    /// <summary>Matches a GUID, or a word of at least eight characters that may be an ID or a timestamp.</summary>
-    [GeneratedRegex(
-        "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|[0-9A-Za-z]{8,}", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    /// <summary>Matches a word that is long enough to be an ID or a timestamp, including GUIDs and Base64.</summary>
+    [GeneratedRegex("[0-9A-Za-z+/=_-]{20,}|[0-9A-Za-z]{8,}", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex Identifier { get; }
 
     /// <summary>Replaces the IDs and timestamps that can differ from run to run with <c>*</c>.</summary>

@@ -55,9 +55,10 @@ internal sealed class SteppedServer : IDisposable
         }
 
         _machine.Now = now;
-        Ask(0, "FLUSHALL");
-        Ask(0, "SCRIPT", "FLUSH");
-        Ask(0, "FUNCTION", "FLUSH");
+        Run(seed: -1);
+        Execute(0, "FLUSHALL");
+        Execute(0, "SCRIPT", "FLUSH");
+        Execute(0, "FUNCTION", "FLUSH");
         return true;
     }
 
@@ -70,15 +71,11 @@ internal sealed class SteppedServer : IDisposable
 
     /// <summary>Serves the requests that have been written to the sockets.</summary>
     /// <param name="footprint">Receives the keys that the requests use, or null.</param>
-    public void Run(Footprint? footprint = null)
+    /// <param name="seed">The seed for commands such as <c>SPOP</c>, whose results must not depend on other actors, or null.</param>
+    public void Run(Footprint? footprint = null, int? seed = null)
     {
-        if (footprint is not null)
-        {
-            // The result of a command such as SPOP must not depend on the commands of other actors.
-            _server.Context.Context.Random = _machine.CreateRandom();
-            _server.Context.Services.Observer.Executed = _recorder.OnExecuted;
-        }
-
+        _server.Context.Context.Random = seed is null ? _server.Context.Context.Random : new(seed.Value);
+        _server.Context.Services.Observer.Executed = _recorder.OnExecuted;
         _recorder.Footprint = footprint;
         do
         {
@@ -89,13 +86,16 @@ internal sealed class SteppedServer : IDisposable
     }
 
     /// <summary>Moves the clock forward, which expires keys and times out blocking commands.</summary>
-    public void AdvanceTo(long time)
+    /// <param name="time">The new time, in Unix milliseconds.</param>
+    /// <param name="footprint">Receives the keys that expire, or null.</param>
+    public void AdvanceTo(long time, Footprint? footprint = null)
     {
         _machine.Now = time;
         Run();
         foreach (var key in ListKeys().Where(key => key.Value is > 0 and var expiresAt && expiresAt < time))
         {
-            Ask(key.Key.Database, "EXISTS", key.Key.Name);
+            Execute(key.Key.Database, "EXISTS", key.Key.Name);
+            footprint?.Writes.Add($"{key.Key}");
         }
     }
 
@@ -121,19 +121,19 @@ internal sealed class SteppedServer : IDisposable
         return keys;
     }
 
-    public void Delete(Key key) => Ask(key.Database, "DEL", key.Name);
+    public void Delete(Key key) => Execute(key.Database, "DEL", key.Name);
 
     public Dictionary<Key, SavedKey> Save() =>
-        ListKeys().ToDictionary(key => key.Key, key => new SavedKey(Ask(key.Key.Database, "DUMP", key.Key.Name).AsBytes(), key.Value));
+        ListKeys().ToDictionary(key => key.Key, key => new SavedKey(Execute(key.Key.Database, "DUMP", key.Key.Name).AsBytes(), key.Value));
 
     /// <summary>Replaces all data with a copy that <see cref="Save"/> returned.</summary>
     public void Restore(Dictionary<Key, SavedKey> saved)
     {
-        Ask(0, "FLUSHALL");
+        Execute(0, "FLUSHALL");
         foreach (var (key, (value, expiresAt)) in saved)
         {
             var time = expiresAt.ToString(CultureInfo.InvariantCulture);
-            Ask(key.Database, "RESTORE", key.Name, time, Encoding.Latin1.GetString(value), "ABSTTL");
+            Execute(key.Database, "RESTORE", key.Name, time, Encoding.Latin1.GetString(value), "ABSTTL");
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed class SteppedServer : IDisposable
         _resources.Dispose();
     }
 
-    private RespValue Ask(int database, params string[] command)
+    private RespValue Execute(int database, params string[] command)
     {
         _admin.Session.Database = database;
         _admin.Socket.Write(Array.ConvertAll(command, Encoding.Latin1.GetBytes));

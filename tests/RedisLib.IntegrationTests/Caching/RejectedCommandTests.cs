@@ -107,10 +107,12 @@ public sealed class RejectedCommandTests : IAsyncLifetime
         Assert.Equal("first", await Get<HybridCache>().GetAsync("key", "second", HybridCacheEntryFlags.DisableDistributedCache));
     }
 
-    [Fact]
-    public async Task A_sliding_expiration_is_renewed_without_EVAL()
+    [Theory]
+    [InlineData("-eval")]
+    [InlineData("-pttl")]
+    public async Task A_sliding_expiration_is_renewed_if_its_script_is_denied(string rule)
     {
-        await SetRuleAsync("-eval");
+        await SetRuleAsync(rule);
         await Get<IDistributedCache>().SetAsync("key", [1], new() { SlidingExpiration = TimeSpan.FromHours(1) });
         await _admin.ExecuteAsync(RedisCommand.Create("EXPIRE", "shop:key", 60));
 
