@@ -65,6 +65,13 @@ internal static class ClientHooks
     /// <summary>Turns off the timeouts and the background traffic of StackExchange.Redis, unless the app sets them itself.</summary>
     private sealed class Defaults : DefaultOptionsProvider
     {
+        /// <summary>The delay before another attempt to reconnect. The client's own default would be half of its timeout.</summary>
+        private const int ReconnectMilliseconds = 200;
+
+        public override IReconnectRetryPolicy ReconnectRetryPolicy { get; } = new LinearRetry(ReconnectMilliseconds);
+
+        public override TimeSpan HeartbeatInterval => TimeSpan.FromMilliseconds(ReconnectMilliseconds);
+
         public override TimeSpan SyncTimeout => Client.Timeout;
 
         public override TimeSpan KeepAliveInterval => Client.Timeout;
