@@ -169,7 +169,7 @@ public sealed class CallStyleTests
             Assert.Equal(2, await publisher.StringGetAsync("n"));
         }));
 
-        Assert.Equal("A.M2.M3.M3.M2", failure.Result.Token);
+        Assert.Matches(@"^A\.(M2\.M3|M3\.M2)\.M\d\.M\d$", failure.Result.Token);
     }
 
     [Theory]

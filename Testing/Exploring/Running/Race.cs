@@ -48,6 +48,8 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Gets a value indicating whether one of several polling actors went on by itself, so that it only seemed to poll.</summary>
     public bool HasSkippedOrders { get; private set; }
 
+    public bool HasLateHandler { get; private set; }
+
     public bool IsTooLong => Steps.Count >= MaxSteps;
 
     /// <summary>Gets the actors that had to wait because they were polling.</summary>
@@ -115,6 +117,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     {
         var actor = WithHandlers.First(one => one.Index == choice.Actor);
         var wasFinished = actor.IsFinished;
+        Actor[] waiting = [.. WithHandlers.Where(other => other.IsHandler && _stepper.CanStep(other)), actor];
         var isConcurrent = waiter.CountWaiting(actor) > 1;
         var (signals, client) = (proxy.Signals, _stepper.FindConnection(actor)?.Client);
         HasSynchronousActor |= !actor.HasReturnedTask;
@@ -138,6 +141,9 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
 
         proxy.ServeUnheld();
         waiter.Settle(actors, mayHaveBackgroundWork: ((wasFinished || isConcurrent) && !actor.IsStopped) || step.Footprint.IsGlobal);
+
+        // Only the delivery of a message starts a handler, so one that appears after any other step was late.
+        HasLateHandler |= !step.Footprint.IsGlobal && WithHandlers.Except(waiting).Any(other => other.IsHandler && _stepper.CanStep(other));
         return step;
     }
 

@@ -68,7 +68,9 @@ internal sealed class Run : IDisposable
     public bool HasLateCall => _hasLateCall;
 
     /// <summary>Gets the fastest pace that would have seen all of the background work in this run.</summary>
-    public Pace NeededPace => _waiter.HasSeenLateWork ? Pace.Slow : Race is { HasBackgroundStep: true } ? Pace.Careful : Pace.Fast;
+    public Pace NeededPace => _waiter.HasSeenLateWork || Race is { HasLateHandler: true } ? Pace.Slow
+        : Race is { HasBackgroundStep: true } ? Pace.Careful
+        : Pace.Fast;
 
     /// <summary>Gets the actors that used the same client, or an empty list if there are none.</summary>
     public IReadOnlyList<Actor> Sharing => _proxy.Clients.Find(client => client.Users.Count > 1)?.Users ?? [];
