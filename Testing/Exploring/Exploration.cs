@@ -104,8 +104,6 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             var (failed, isComplete) = serial[^1].Failure is null
                 ? SearchAllOrders(serial[0], pace, ignoresDivergence)
                 : (serial[^1], false);
-
-            // A failure that the same choices don't repeat may come from background work that was given too little time.
             divergence = _divergence ?? (isComplete ? null : divergence);
             if (failed is not null && CheckExpirations(Repeat(GetChoices(failed), pace, out _)) is { Failure: not null } confirmed)
             {
@@ -115,6 +113,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
                     : ReportDivergence(failed: null, $"The first run passed, but failed when it was repeated: {leak.Summary}");
             }
 
+            // A failure that the same choices don't repeat may come from background work that was given too little time.
             unconfirmed = failed ?? (isComplete && _divergence is null ? null : unconfirmed);
             if (failed is null && (_divergence is null || ignoresDivergence))
             {

@@ -13,9 +13,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>The number of times that the clock jumps to the timeout of a blocking command before the actors count as hung.</summary>
     private const int MaxTimeouts = 3;
 
-    /// <summary>
-    /// The time for which actors may poll after a fault. What they're waiting for may never happen.
-    /// </summary>
+    /// <summary>The time for which actors may poll after a fault. What they're waiting for may never happen.</summary>
     private static readonly TimeSpan PollingAfterFault = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
@@ -45,9 +43,10 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Gets a value indicating whether an actor has taken a step after it had finished.</summary>
     public bool HasBackgroundStep { get; private set; }
 
-    /// <summary>Gets a value indicating whether one of several polling actors went on by itself, so that it only seemed to poll.</summary>
+    /// <summary>Gets a value indicating whether one of several polling actors continued although no data had changed.</summary>
     public bool HasSkippedOrders { get; private set; }
 
+    /// <summary>Gets a value indicating whether a message handler sent a command after the step at which it was expected.</summary>
     public bool HasLateHandler { get; private set; }
 
     public bool IsTooLong => Steps.Count >= MaxSteps;

@@ -7,15 +7,6 @@ using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
-/// <summary>Describes why a run failed.</summary>
-/// <param name="Text">A sentence that describes the failure.</param>
-/// <param name="Exception">The exception, or null if there is none.</param>
-internal sealed record Failure(string Text, Exception? Exception = null)
-{
-    /// <summary>Gets the type and the message of the exception, or the text if there is none.</summary>
-    public string Summary => Exception is null ? Text : $"{Exception.GetType().Name}: {Exception.Message}";
-}
-
 /// <summary>Runs a scenario once: its setup, its race, its assertions, and the cleanup.</summary>
 /// <remarks>The scenario runs on the thread pool, and its calls to this class only leave messages for the scheduler's thread.</remarks>
 internal sealed class Run : IDisposable
@@ -123,7 +114,7 @@ internal sealed class Run : IDisposable
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
     /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
-    /// <param name="behaviors">What the actors have done in earlier runs. A new path can start background work that they didn't.</param>
+    /// <param name="behaviors">What the actors have done in earlier runs. Anything new may start background work.</param>
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
     public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads, HashSet<int> behaviors)
     {
@@ -147,14 +138,14 @@ internal sealed class Run : IDisposable
             _waiter.WatchForLateWork(actors);
         }
 
-        Results = Array.ConvertAll(actors, GetResult);
+        Results = Array.ConvertAll(actors, RaceResults.GetResult);
         (_proxy.Resumed, _isRacing) = (null, false);
         if (scenario.IsCompleted)
         {
             throw new InvalidOperationException(MissingRace, scenario.Exception?.InnerException);
         }
 
-        Failure = Race.IsTooLong ? null : FindFailure(Race, returnsFailures);
+        Failure = Race.IsTooLong ? null : RaceResults.FindFailure(Race, returnsFailures);
         IsUnchecked = Failure is null && !returnsFailures && Results.Any(result => !result.Succeeded);
         if (Failure is null && !IsUnchecked && !Race.IsTooLong)
         {
@@ -186,36 +177,6 @@ internal sealed class Run : IDisposable
         // Objects remain only if the run was interrupted.
         _ = DisposeOwnedAsync();
     }
-
-    private static ActorResult GetResult(Actor actor) => actor.IsStopped ? new(ActorOutcome.Unknown, Exception: null)
-        : actor.Exception is not { } exception ? new(ActorOutcome.Succeeded, Exception: null)
-        : new((actor.Faults & ~ExplorerFaults.ErrorReply) == ExplorerFaults.None ? ActorOutcome.Failed : ActorOutcome.Unknown, exception);
-
-    /// <summary>Determines whether an exception comes from a test framework or an assertion library.</summary>
-    private static bool IsAssertion(Exception exception) =>
-        exception.GetType().FullName is { } name
-        && (name.Contains("Assert", StringComparison.Ordinal) || name.StartsWith("Xunit.", StringComparison.Ordinal)
-            || (exception.InnerException is { } inner && IsAssertion(inner)));
-
-    /// <summary>Determines whether an actor's exception fails the run, as opposed to being a result that the scenario can check.</summary>
-    private static bool IsFailure(Actor actor, Race race, bool returnsFailures) => actor.Exception switch
-    {
-        null => false,
-        var exception when exception is RunEndedException || IsAssertion(exception) => true,
-        _ when actor.IsStopped || actor.Faults != ExplorerFaults.None => false,
-        NullReferenceException or InvalidCastException or IndexOutOfRangeException => true,
-
-        // One actor's fault can make another give up, for example on a lock that was never released.
-        _ => !returnsFailures && !race.Steps.Exists(step => (step.Choice.Fault & ExplorerFaults.Default) != ExplorerFaults.None),
-    };
-
-    private static Failure? FindFailure(Race race, bool returnsFailures) =>
-        race.Actors.FirstOrDefault(actor => IsFailure(actor, race, returnsFailures)) is { } failed
-            ? new($"Actor {failed.Name} threw an exception.", failed.Exception)
-            : race is { HasFault: false, Hung: [var hung, ..] }
-                ? new($"Actor {hung.Name} didn't finish, although no fault was injected. If it's only slow, increase "
-                    + $"{nameof(ExplorerOptions)}.{nameof(ExplorerOptions.HangTimeout)}.")
-                : null;
 
     private Failure? GetFailure(Task scenario, string when)
     {
@@ -256,8 +217,12 @@ internal sealed class Run : IDisposable
             client.Connections.ToList().ForEach(_proxy.Close);
         }
 
-        _proxy.Clients.ForEach(client => client.Release());
-        _proxy.Clients.ForEach(client => _proxy.Listen(client, isListening: true));
+        foreach (var client in _proxy.Clients)
+        {
+            client.Release();
+            _proxy.Listen(client, isListening: true);
+        }
+
         actors.SelectMany(actor => actor.Accesses).ToList().ForEach(access => access.Turn.TrySetCanceled());
         _ended.TrySetCanceled();
         _proxy.ServeUnheld();
