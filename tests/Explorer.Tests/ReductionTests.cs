@@ -18,6 +18,7 @@ public sealed class ReductionTests
         (db, key, _) => db.ExecuteAsync("COPY", key, key == "x" ? "y" : "x"),
         (db, key, value) => db.ExecuteAsync("EVAL", $"return redis.call('GETSET', '{key}', ARGV[1])", 0, value),
         (db, _, value) => db.ExecuteAsync("XREADGROUP", "GROUP", "g", value, "COUNT", 1, "STREAMS", "s", ">"),
+        (db, key, _) => db.ExecuteAsync("XGROUP", "CREATECONSUMER", "s", "g", key),
         async (db, key, value) =>
         {
             var transaction = db.CreateTransaction();
@@ -37,10 +38,18 @@ public sealed class ReductionTests
             var random = new Random(seed + (int)faults);
             (int, string)[][] program = [.. Enumerable.Range(0, 2).Select(_ => Enumerable.Range(0, 2)
                 .Select(_ => (random.Next(Operations.Length), random.Next(2) == 0 ? "x" : "y")).ToArray())];
-            var options = new ExplorerOptions { Faults = faults, CheckExpirations = false, AllowInconclusive = true };
-
-            Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }), await GetOutcomesAsync(program, options));
+            await AssertSameOutcomesAsync(program, faults);
         }
+    }
+
+    [Fact]
+    public Task Each_operation_has_the_same_outcomes_against_itself() => Task.WhenAll(
+        Operations.Select((_, index) => AssertSameOutcomesAsync([[(index, "x")], [(index, "x")]], ExplorerFaults.Crash)));
+
+    private static async Task AssertSameOutcomesAsync((int Operation, string Key)[][] program, ExplorerFaults faults)
+    {
+        var options = new ExplorerOptions { Faults = faults, CheckExpirations = false, AllowInconclusive = true };
+        Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }), await GetOutcomesAsync(program, options));
     }
 
     private static async Task<SortedSet<string>> GetOutcomesAsync((int Operation, string Key)[][] program, ExplorerOptions options)

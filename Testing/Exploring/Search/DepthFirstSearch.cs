@@ -86,10 +86,9 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
         _path[_step].Footprint = new(string.Empty) { IsGlobal = true };
     }
 
-    /// <summary>Returns the steps that stay asleep after a node's current step. One fault can use up the budget for another.</summary>
+    /// <summary>Returns the steps that stay asleep after a node's current step.</summary>
     private Dictionary<Choice, Footprint> GetSleeping(Node parent) => parent.Tried
-        .Where(tried => tried.Key.Actor != parent.Choice.Actor && !(tried.Key.IsFault && parent.Choice.IsFault)
-            && !tried.Value.ConflictsWith(parent.Footprint!, MayBeSame))
+        .Where(tried => tried.Key.Actor != parent.Choice.Actor && !tried.Value.ConflictsWith(parent.Footprint!, MayBeSame))
         .ToDictionary();
 
     /// <summary>Compares names from different runs. A name that appears in only one run may be random, such as a key with a GUID.</summary>
