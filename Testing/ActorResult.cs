@@ -1,15 +1,15 @@
 namespace RedisTopologies.Testing;
 
-/// <summary>Specifies what the caller of an operation can know about it.</summary>
+/// <summary>Specifies how an actor's operation ended.</summary>
 public enum ActorOutcome
 {
-    /// <summary>The actor returned.</summary>
+    /// <summary>The operation completed successfully.</summary>
     Succeeded,
 
-    /// <summary>The actor threw an exception, and received the replies to all of its commands. Earlier commands may have run.</summary>
+    /// <summary>The operation threw an exception, but no connection was lost. Its earlier commands may have been executed.</summary>
     Failed,
 
-    /// <summary>The actor crashed, didn't finish, or threw an exception after its connection closed.</summary>
+    /// <summary>The operation crashed, didn't finish, or threw an exception after it lost a connection.</summary>
     Unknown,
 }
 
@@ -18,6 +18,6 @@ public enum ActorOutcome
 /// <param name="Exception">The exception that the actor threw, or <see langword="null"/> if there is none.</param>
 public sealed record ActorResult(ActorOutcome Outcome, Exception? Exception)
 {
-    /// <summary>Gets a value indicating whether the actor returned.</summary>
+    /// <summary>Gets a value indicating whether the operation completed successfully.</summary>
     public bool Succeeded => Outcome == ActorOutcome.Succeeded;
 }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace RedisTopologies.Testing;
 
-/// <summary>Specifies how an exploration ended. Every value other than the first two is inconclusive.</summary>
+/// <summary>Specifies how an exploration ended. All values except <see cref="Passed"/> and <see cref="Failed"/> are inconclusive.</summary>
 public enum ExplorationOutcome
 {
     /// <summary>Every run was tried, and none failed.</summary>
@@ -14,10 +14,10 @@ public enum ExplorationOutcome
     /// <summary>The search reached a limit, or only one run was replayed.</summary>
     Incomplete,
 
-    /// <summary>The actors did different things although the explorer made the same choices.</summary>
+    /// <summary>The actors sent different commands when the same steps were repeated.</summary>
     NotDeterministic,
 
-    /// <summary>An actor used no key or declared state that another actor used, so there was nothing to reorder.</summary>
+    /// <summary>An actor shared no key or declared state with the other actors, so there was nothing to reorder.</summary>
     NoSharedState,
 
     /// <summary>Several actors used one connection, whose commands can't be reordered.</summary>
@@ -32,7 +32,7 @@ public sealed class ExplorationResult
     internal ExplorationResult(ExplorationOutcome outcome, int runs, IReadOnlyList<string> warnings, string text) =>
         (Outcome, Runs, Warnings, _text) = (outcome, runs, warnings, text);
 
-    /// <summary>Gets how the exploration ended.</summary>
+    /// <summary>Gets the outcome of the exploration.</summary>
     public ExplorationOutcome Outcome { get; }
 
     /// <summary>Gets a value indicating whether every run was tried, and none failed.</summary>
@@ -41,7 +41,7 @@ public sealed class ExplorationResult
     /// <summary>Gets the number of runs that the search took.</summary>
     public int Runs { get; }
 
-    /// <summary>Gets sentences that describe what the search didn't check.</summary>
+    /// <summary>Gets the warnings, which describe the cases that the search didn't check.</summary>
     public IReadOnlyList<string> Warnings { get; }
 
     /// <summary>Gets the value for <see cref="ExplorerOptions.Replay"/> that repeats the failed run, if there is one.</summary>

@@ -53,8 +53,8 @@ public sealed record ExplorerOptions
     public TimeSpan MaxDuration { get; init => field = Positive(value, nameof(MaxDuration)); } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Gets the longest time that <see cref="ExplorerFaults.Expiration"/> lets pass. Keys that have longer to live don't expire. The
-    /// default is 1 minute.
+    /// Gets the maximum time by which <see cref="ExplorerFaults.Expiration"/> advances the server's clock. Keys with a longer TTL don't
+    /// expire. The default is 1 minute.
     /// </summary>
     public TimeSpan MaxPause { get; init => field = Positive(value, nameof(MaxPause)); } = TimeSpan.FromMinutes(1);
 
@@ -62,15 +62,15 @@ public sealed record ExplorerOptions
     public TimeSpan HangTimeout { get; init => field = Positive(value, nameof(HangTimeout)); } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Gets a value indicating whether a run fails if it leaves a key without the expiration that the key gets when the actors run one at
-    /// a time. The default is <see langword="true"/>.
+    /// Gets a value indicating whether a run fails if a key is missing its expiration after the race. The expected expirations come from
+    /// running the actors one at a time. The default is <see langword="true"/>.
     /// </summary>
     public bool CheckExpirations { get; init; } = true;
 
     /// <summary>Gets a value indicating whether an inconclusive search returns its result instead of throwing.</summary>
     public bool AllowInconclusive { get; init; }
 
-    /// <summary>Gets the token of the only run to perform, or <see langword="null"/> to search.</summary>
+    /// <summary>Gets the token of a run to replay, or <see langword="null"/> to search all runs.</summary>
     /// <exception cref="FormatException">The value isn't a token.</exception>
     public string? Replay { get; init => field = value is null ? null : Choice.Format(Choice.Parse(value)); }
 

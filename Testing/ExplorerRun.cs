@@ -11,18 +11,20 @@ public sealed class ExplorerRun
 
     internal ExplorerRun(Run run) => _run = run;
 
-    /// <summary>Connects a new StackExchange.Redis client, which is closed when the run ends. Give each actor its own.</summary>
+    /// <summary>
+    /// Connects a new StackExchange.Redis client, which is closed when the run ends. Use a separate client for each actor.
+    /// </summary>
     public async Task<IConnectionMultiplexer> ConnectAsync() =>
         await ConnectionMultiplexer.ConnectAsync(CreateConnectionString()).ConfigureAwait(false);
 
-    /// <summary>Returns a new connection string, for a library that creates its own client. Give each actor its own.</summary>
+    /// <summary>Creates a connection string for a library that creates its own client. Use a separate one for each actor.</summary>
     /// <remarks>StackExchange.Redis clients that use the string are closed when the run ends.</remarks>
     public string CreateConnectionString() => $"{_run.CreateClient().Endpoint}";
 
-    /// <summary>Returns new options for a RedisLib connection. Give each actor its own, and dispose the connection.</summary>
+    /// <summary>Creates the options for a RedisLib connection. Use a separate connection for each actor, and dispose it.</summary>
     public RedisOptions CreateOptions() => _run.CreateClient().Options;
 
-    /// <summary>Disposes an object when the run ends, after the objects that were added later.</summary>
+    /// <summary>Registers an object to be disposed when the run ends. Objects are disposed in reverse order.</summary>
     /// <typeparam name="T">A type that implements <see cref="IDisposable"/> or <see cref="IAsyncDisposable"/>.</typeparam>
     /// <param name="value">The object.</param>
     /// <returns>The same object.</returns>

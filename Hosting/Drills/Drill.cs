@@ -185,7 +185,7 @@ internal sealed class Drill(RunningTopology topology, DrillOptions options, IRea
         var recorded = await _session.RecordBaselinesAsync(baseline, cancellationToken).ConfigureAwait(false);
         foreach (var app in selected)
         {
-            // The orchestrator's proxy can lose the endpoint of a restarted resource, and then never forwards to it again.
+            // Aspire's proxy sometimes stops forwarding to a restarted resource until the AppHost restarts.
             if (app.Resource is not null && recorded[app] is { IsRunning: true, HasResponded: false } && _baselines[app].HasResponded)
             {
                 throw new InvalidOperationException(

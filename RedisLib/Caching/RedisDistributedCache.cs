@@ -30,7 +30,9 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         end
         """;
 
-    /// <summary>Parts of the errors for a server without <c>EVAL</c>, and for a user who can't run it or one of its commands.</summary>
+    /// <summary>
+    /// The error texts that indicate that the server lacks <c>EVAL</c>, or that the user can't run the script or one of its commands.
+    /// </summary>
     private static readonly string[] ScriptDenials = ["ERR unknown command", "permissions to run", "can't run this command"];
 
     private static readonly string[] Fields = [AbsoluteField, SlidingField, DataField];
@@ -50,7 +52,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
     /// <summary>Whether the server is older than Redis 7 and doesn't support <c>PEXPIRE ... GT</c>.</summary>
     private volatile bool _lacksExpiryOptions;
 
-    /// <summary>Returns whether the cache can do without a command that the server has rejected.</summary>
+    /// <summary>Returns whether the cache has a fallback for a command that the server has rejected.</summary>
     public static bool HasFallback(RedisCommand command, RedisServerException error) => command.Name == "EVAL"
         ? Array.Exists(ScriptDenials, text => error.ServerMessage.Contains(text, StringComparison.Ordinal))
         : IsUnsupportedOptionError(error);
@@ -192,7 +194,7 @@ internal sealed class RedisDistributedCache(IRedisConnection connection, string 
         await RenewWithoutScriptAsync(redisKey, expiration, remaining, token).ConfigureAwait(false);
     }
 
-    /// <summary>Extends a TTL without checking the entry, so an entry that has just replaced it can live too long.</summary>
+    /// <summary>Extends a TTL with <c>PEXPIRE</c>. If the entry has just been replaced, the new entry can live too long.</summary>
     private async Task RenewWithoutScriptAsync(string redisKey, CacheExpiration expiration, long remaining, CancellationToken token)
     {
         var start = clock.GetTimestamp();

@@ -3,7 +3,7 @@ using RedisTopologies.Testing.Exploring.Search;
 
 namespace RedisTopologies.Testing.Exploring;
 
-/// <summary>Collects what the runs of a search did and didn't check, which decides whether a search without a failure is a pass.</summary>
+/// <summary>Tracks the coverage of a search, which determines whether a search without failures passes or is inconclusive.</summary>
 internal sealed class Coverage(Pace pace)
 {
     private readonly SortedSet<string> _actors = new(StringComparer.Ordinal);

@@ -107,13 +107,13 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             divergence = _divergence ?? (isComplete ? null : divergence);
             if (failed is not null && CheckExpirations(Repeat(GetChoices(failed), pace, out _)) is { Failure: not null } confirmed)
             {
-                // The first run has passed, so it can fail now only if something has changed since.
+                // Repeat the first run. If it now fails too, the cause is state that leaks between runs, not a race.
                 return failed == serial[0] || Execute(new FixedSchedule([]), options, maxFaults: 0, Pace.Slow).Failure is not { } leak
                     ? Fail(confirmed, isRepeatable: true)
                     : ReportDivergence(failed: null, $"The first run passed, but failed when it was repeated: {leak.Summary}");
             }
 
-            // A failure that the same choices don't repeat may come from background work that was given too little time.
+            // If a failure can't be reproduced, background work may have needed more time, so retry at a slower pace.
             unconfirmed = failed ?? (isComplete && _divergence is null ? null : unconfirmed);
             if (failed is null && (_divergence is null || ignoresDivergence))
             {
@@ -133,7 +133,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         _expirations = new();
         do
         {
-            runs.Add(Execute(new FixedSchedule([], runs.Count), options, maxFaults: 0, pace.OrSlower(Pace.Slow)));
+            runs.Add(Execute(new FixedSchedule([], runs.Count), options, maxFaults: 0, pace));
             _expirations.AddSerialRun(runs[^1].Race?.Expirations ?? new());
         }
         while (runs[^1] is { Failure: null, Race: { IsTooLong: false } race } && runs.Count < race.Actors.Count);
@@ -242,7 +242,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             "No run failed, but the search stopped before it was complete. Make the actors do less, select fewer faults, or increase "
             + $"{nameof(ExplorerOptions)}.{(_coverage.Runs >= options.MaxRuns ? nameof(options.MaxRuns) : nameof(options.MaxDuration))}.");
 
-    /// <summary>Reports runs that weren't repeatable. A failure counts even so, because it did happen.</summary>
+    /// <summary>Reports a scenario that isn't deterministic. If a run failed, that failure is reported instead.</summary>
     private ExplorationResult ReportDivergence(Run? failed, string? divergence) => failed is not null
         ? Fail(failed, isRepeatable: false)
         : Report(

@@ -16,7 +16,7 @@ internal static class Trace
 
     private static readonly string[] Header = ["Step", "Actor", "Command", "Reply", "Fault", "Location"];
 
-    /// <summary>Returns the table, followed by what became of each actor.</summary>
+    /// <summary>Returns the table, followed by the result of each actor.</summary>
     public static string Write(Race race, IReadOnlyList<ActorResult> results)
     {
         string[][] rows = [Header, .. race.Steps.Select(GetRow).TakeLast(MaxRows)];

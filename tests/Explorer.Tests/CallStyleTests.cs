@@ -13,7 +13,7 @@ public sealed class CallStyleTests
     [InlineData("synchronous")]
     [InlineData("fire and forget")]
     [InlineData("background task")]
-    [InlineData("timer")]
+    [InlineData("thread switch")]
     [InlineData("large value")]
     public async Task A_lost_update_is_found_in_every_style(string style)
     {
@@ -24,7 +24,7 @@ public sealed class CallStyleTests
             async Task AddAsync(IDatabase db)
             {
                 var value = (style == "synchronous" ? db.StringGet("n") : await db.StringGetAsync("n")) + item;
-                await Task.Delay(style == "timer" ? 20 : 0);
+                await Task.CompletedTask.ConfigureAwait(style == "thread switch" ? ConfigureAwaitOptions.ForceYielding : default);
                 _ = style == "synchronous" ? db.StringSet("n", value)
                     : style == "fire and forget" ? db.StringSet("n", value, flags: CommandFlags.FireAndForget)
                     : style == "background task" ? Task.Run(() => db.StringSetAsync("n", value)).IsCompleted
@@ -111,24 +111,51 @@ public sealed class CallStyleTests
     }
 
     [Fact]
-    public Task A_lock_is_released_after_a_reset() => RedisExplorer.ExploreAsync(async run =>
+    public async Task A_conditional_transaction_after_a_reset_does_not_hang()
     {
-        static async Task WorkAsync(IDatabase db, bool isFirst)
+        static async Task WorkAsync(IDatabase db, string owner)
         {
-            _ = await db.LockTakeAsync("lock", isFirst, TimeSpan.FromMinutes(5)) || !isFirst ? 0 : throw new TimeoutException();
             try
             {
+                await db.LockTakeAsync("lock", owner, TimeSpan.FromMinutes(5));
                 await db.StringIncrementAsync("n");
             }
             finally
             {
-                await db.LockReleaseAsync("lock", isFirst);
+                await db.LockReleaseAsync("lock", owner);
             }
         }
 
-        var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
-        await run.TryRaceAsync(() => WorkAsync(a, isFirst: true), () => WorkAsync(b, isFirst: false));
-    });
+        var result = await RedisExplorer.ExploreAsync(async run =>
+        {
+            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+            await run.TryRaceAsync(() => WorkAsync(a, "a"), () => WorkAsync(b, "b"));
+        });
+
+        Assert.DoesNotContain(result.Warnings, warning => warning.Contains("didn't finish", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_consumer_that_polls_a_stream_has_a_finite_search()
+    {
+        var result = await RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                var (consumer, producer) = (await run.OpenAsync(), await run.OpenAsync());
+                await consumer.StreamCreateConsumerGroupAsync("orders", "billing");
+                await run.RaceAsync(
+                    async () =>
+                    {
+                        while (await consumer.StreamReadGroupAsync("orders", "billing", "worker") is [])
+                        {
+                        }
+                    },
+                    () => producer.StreamAddAsync("orders", "id", 1));
+            },
+            NoFaults);
+
+        Assert.Contains(result.Warnings, warning => warning.Contains("Actor A polled", StringComparison.Ordinal));
+    }
 
     [Fact]
     public async Task Reads_of_similar_keys_are_not_taken_for_polling()

@@ -25,7 +25,7 @@ internal static class Planted
 
     public static async Task<IDatabase> OpenAsync(this ExplorerRun run) => (await run.ConnectAsync()).GetDatabase();
 
-    /// <summary>Throws without the help of a test framework.</summary>
+    /// <summary>Throws if a condition is false. The benchmark uses this file, so it can't depend on xUnit.</summary>
     private static void Require(bool condition, string promise) => _ = condition ? promise : throw new InvalidOperationException(promise);
 
     private static async Task GetThenSetAsync(ExplorerRun run, bool isFixed)
@@ -38,7 +38,7 @@ internal static class Planted
         Require((long)await check.StringGetAsync("n") >= results.Count(result => result.Succeeded), "Every acknowledged addition counts.");
     }
 
-    /// <summary>Has no assertion, because the explorer checks the expiration by itself.</summary>
+    /// <summary>Runs a scenario without an assertion, because the explorer checks expirations automatically.</summary>
     private static async Task IncrementThenExpireAsync(ExplorerRun run, bool isFixed)
     {
         async Task HitAsync(IDatabase db)

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace Explorer.Tests;
 
-/// <summary>Checks that a search passes only if it has checked something, and that correct code isn't flagged.</summary>
+/// <summary>Checks that inconclusive searches don't pass, and that correct code isn't flagged.</summary>
 public sealed class VerdictTests
 {
     [Fact]

@@ -19,7 +19,7 @@ using HangfireStorage = Hangfire.Redis.StackExchange.RedisStorage;
 
 namespace ExplorerLibraries.Tests;
 
-/// <summary>Checks that libraries which keep their promises pass with the default faults.</summary>
+/// <summary>Checks that correct libraries pass with the default faults.</summary>
 [Trait("Duration", "Long")]
 public sealed class CorrectLibraryTests
 {

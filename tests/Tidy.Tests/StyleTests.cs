@@ -35,10 +35,9 @@ public sealed partial class StyleTests
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
-        // Delays are allowed only in Eventually, which polls a condition until a timeout, and in the explorer's sample of code
-        // that has a timer.
+        // Delays are allowed only in Eventually, which polls a condition until a timeout.
         var violations = Repository.CSharp("tests/")
-            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal) && file != "tests/Explorer.Tests/CallStyleTests.cs"
+            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
                 && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 

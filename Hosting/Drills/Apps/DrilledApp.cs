@@ -99,7 +99,9 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         };
     }
 
-    /// <summary>Identifies one start of a replica. The creation time isn't enough, because it has a resolution of one second.</summary>
+    /// <summary>
+    /// Returns a value that is unique to each start of a replica. The creation time alone has a resolution of only one second.
+    /// </summary>
     private static (string Id, DateTime? Created, DateTime? Started) Identify(KeyValuePair<string, CustomResourceSnapshot> instance) =>
         (instance.Key, instance.Value.CreationTimeStamp, instance.Value.StartTimeStamp);
 

@@ -15,7 +15,10 @@ internal sealed record Access(string State, string? Site)
 /// <param name="wake">Tells the scheduler that the actor's state has changed.</param>
 internal sealed class Actor(int index, Func<Task>? body, Action wake)
 {
-    /// <summary>The name of the thread on which StackExchange.Redis 3 waits for data. It inherits the context of its creator.</summary>
+    /// <summary>
+    /// The name of the reader thread of StackExchange.Redis 3. It can inherit an actor's execution context, but never runs the actor's
+    /// code.
+    /// </summary>
     private const string ReaderThread = "SE.Redis Sync Reader";
 
     private static readonly AsyncLocal<Actor?> Ambient = new(OnContextChanged);
@@ -26,7 +29,7 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     private volatile bool _isWatched;
     private volatile bool _hasReturnedTask;
 
-    /// <summary>Gets the actor whose code is running, including in the tasks that it has started.</summary>
+    /// <summary>Gets the current actor. The value flows to the tasks that the actor starts.</summary>
     public static Actor? Current => Ambient.Value;
 
     public int Index => index;
@@ -48,7 +51,7 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     /// <summary>Gets a value indicating whether a thread is executing the actor's code, and isn't waiting.</summary>
     public bool IsRunning => _threads.Any(thread => !thread.Key.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
 
-    /// <summary>Gets or sets a value indicating whether the actor gets no more turns, because it has crashed or hangs.</summary>
+    /// <summary>Gets or sets a value indicating whether the actor has crashed or hung. A stopped actor is no longer scheduled.</summary>
     public bool IsStopped { get; set; }
 
     public bool IsOver => IsFinished || IsStopped;
@@ -62,11 +65,11 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     /// <summary>Gets or sets the last line of the user's code that is known to have made a call.</summary>
     public string? LastLine { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether the scheduler is waiting for the actor's threads to leave its code.</summary>
+    /// <summary>Gets or sets a value indicating whether to wake the scheduler when a thread stops executing the actor's code.</summary>
     public bool IsWatched { get => _isWatched; set => _isWatched = value; }
 
     /// <summary>
-    /// Gets a value indicating whether the operation has returned its task, which a synchronous one does only at its end.
+    /// Gets a value indicating whether the operation's delegate has returned. This is false while it makes a synchronous call.
     /// </summary>
     public bool HasReturnedTask => _hasReturnedTask || IsHandler;
 

@@ -12,11 +12,11 @@ internal static class CallSite
         [typeof(CallSite).Assembly, typeof(ConnectionMultiplexer).Assembly, typeof(RedisOptions).Assembly];
 
     /// <summary>Returns text such as <c>Basket.cs:12</c>, followed by the library's class if a library makes the call.</summary>
-    /// <param name="actor">The calling actor. After a library's first <c>await</c>, its last known line is all there is.</param>
+    /// <param name="actor">The calling actor. Its last known line is used if the stack has no user code.</param>
     /// <param name="scenario">The assembly of the scenario, which is the user's code even if its source files are elsewhere.</param>
     public static string Find(Actor? actor, Assembly scenario)
     {
-        // The frames beyond a change of context belong to the code that completed a task.
+        // Ignore the frames below ExecutionContext. They belong to the code that completed the awaited task.
         var frames = new StackTrace(fNeedFileInfo: true).GetFrames().Select(frame => (Frame: frame, Type: frame.GetMethod()?.DeclaringType))
             .TakeWhile(one => one.Type != typeof(ExecutionContext))
             .Where(one => one.Type is { } type && !Infrastructure.Contains(type.Assembly)

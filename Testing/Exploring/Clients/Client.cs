@@ -7,17 +7,17 @@ using StackExchange.Redis;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
 
-/// <summary>
-/// Represents everything that connects with one connection string. It has its own port, which identifies its connections.
-/// </summary>
+/// <summary>Represents one connection string and the connections that use it. Each client has its own port.</summary>
 internal sealed class Client : IDisposable
 {
-    /// <summary>The timeout of the client libraries. A command waits for its turn, which takes long under a debugger.</summary>
+    /// <summary>
+    /// The command timeout for the client libraries. It's long because the scheduler holds commands while a debugger is paused.
+    /// </summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
 
     private const int Backlog = 64;
 
-    /// <summary>The maximum number of calls that wait for their commands. A call that never sends one would otherwise stay.</summary>
+    /// <summary>The maximum length of <see cref="Calls"/>. Some calls never send a command, so they are never dequeued.</summary>
     private const int MaxCalls = 10_000;
 
     [ThreadStatic]
@@ -35,7 +35,7 @@ internal sealed class Client : IDisposable
     /// <param name="onCall">Called on the caller's thread before a client library sends a command.</param>
     public Client(Assembly? traced, Action<Client, Actor?> onCall)
     {
-        // Accepted connections inherit this option. They're reset when they close, so thousands of runs don't use up the ports.
+        // Accepted sockets inherit the linger option. Closing them with a reset avoids TIME_WAIT, which would exhaust the ports.
         var socket = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), Backlog);
         socket.LingerState = new(enable: true, seconds: 0);
         Endpoint = new RedisEndpoint($"{IPAddress.Loopback}", ((IPEndPoint)socket.LocalEndPoint!).Port);
@@ -66,7 +66,9 @@ internal sealed class Client : IDisposable
     /// <summary>Gets the actors that have used the client.</summary>
     public IReadOnlyList<Actor> Users => _users;
 
-    /// <summary>Gets or sets the call of the last command. It also applies to further commands of that call, as in a transaction.</summary>
+    /// <summary>
+    /// Gets or sets the call that sent the most recent command. One call can send several commands, as a transaction does.
+    /// </summary>
     public Call? LastCall { get; set; }
 
     /// <summary>Gets or sets the actor that represents the client's message handlers, or null if they haven't sent a command.</summary>
@@ -75,13 +77,15 @@ internal sealed class Client : IDisposable
     /// <summary>Gets the channels and patterns that the client has ever subscribed to.</summary>
     public HashSet<string> Channels { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Gets a value indicating whether an actor that uses the client has stopped, so that nothing is served.</summary>
+    /// <summary>Gets a value indicating whether one of the client's actors has stopped. A stopped client receives no replies.</summary>
     public bool IsStopped => !_isReleased && Array.Exists(_users, actor => actor.IsStopped);
 
-    /// <summary>Gets a value indicating whether a command is waiting for its turn or for data.</summary>
+    /// <summary>Gets a value indicating whether the client has a command that is held by the scheduler or blocked on the server.</summary>
     public bool IsWaiting => Connections.Exists(connection => connection.Held.Count > 0 || connection.IsBlocked);
 
-    /// <summary>Gets or sets a value indicating whether a connection was reset, so that the next call must wait for a new one.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the client is reconnecting after a reset. Calls block until it has reconnected.
+    /// </summary>
     public bool IsReconnecting { get => _isReconnecting; set => _isReconnecting = value; }
 
     public bool CanFlush => !_multiplexers.IsEmpty;
@@ -125,7 +129,7 @@ internal sealed class Client : IDisposable
         }
     }
 
-    /// <summary>Sends a <c>PING</c> behind all earlier commands. When it completes, the client has also read all earlier replies.</summary>
+    /// <summary>Sends a <c>PING</c>. When the task completes, the client has sent all earlier commands and read their replies.</summary>
     public Task FlushAsync()
     {
         _isFlushing = true;
@@ -134,7 +138,7 @@ internal sealed class Client : IDisposable
         return flushing;
     }
 
-    /// <summary>Serves the client again although its actor has stopped, so that the actor can unwind.</summary>
+    /// <summary>Resumes serving a stopped client, so that its actor can finish during cleanup.</summary>
     public void Release() => _isReleased = true;
 
     public void CloseMultiplexers()

@@ -22,7 +22,7 @@ internal static class ClientHooks
 
     public static void Remove(Client client) => Clients.TryRemove(new(client.Endpoint.Port, client));
 
-    /// <summary>Listens to RedisLib while an exploration runs. All explorations share one listener.</summary>
+    /// <summary>Runs an exploration with a listener for RedisLib's activities. Concurrent explorations share one listener.</summary>
     public static T Listen<T>(Func<T> explore)
     {
         lock (Gate)
@@ -47,7 +47,7 @@ internal static class ClientHooks
         }
     }
 
-    /// <summary>Runs on the thread that calls RedisLib. No activity is created.</summary>
+    /// <summary>Records a RedisLib call. The sampler runs on the caller's thread, and never creates an activity.</summary>
     private static ActivitySamplingResult Sample(ref ActivityCreationOptions<ActivityContext> options)
     {
         var port = options.Tags?.FirstOrDefault(tag => tag.Key == "server.port").Value as int?;
@@ -62,7 +62,9 @@ internal static class ClientHooks
     private static Client? Find(EndPoint endpoint) =>
         endpoint is IPEndPoint address && address.Address.Equals(IPAddress.Loopback) ? Clients.GetValueOrDefault(address.Port) : null;
 
-    /// <summary>Turns off the timeouts and the background traffic of StackExchange.Redis, unless the app sets them itself.</summary>
+    /// <summary>
+    /// Provides StackExchange.Redis defaults with long timeouts and no background traffic. The app's own settings take precedence.
+    /// </summary>
     private sealed class Defaults : DefaultOptionsProvider
     {
         /// <summary>The delay before another attempt to reconnect. The client's own default would be half of its timeout.</summary>

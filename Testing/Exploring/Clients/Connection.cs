@@ -6,7 +6,7 @@ using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
 
-/// <summary>Joins a client's socket with its session on the server, and holds the commands that are waiting for their turn.</summary>
+/// <summary>Connects a client's socket to its server session, and holds its commands until they are scheduled.</summary>
 internal sealed class Connection(Client client, INetworkSocket socket, int token, SteppedServer server)
 {
     private readonly (MemorySocket Socket, Session Session) _server = server.Connect();
@@ -33,10 +33,10 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
 
     public bool IsBlocked => _server.Session.Blocked is not null;
 
-    /// <summary>Gets the step that the connection can take, or null if there is none.</summary>
+    /// <summary>Gets the next command if it's a step that can be scheduled; otherwise, null.</summary>
     public Request? Next => !IsBlocked && !client.IsStopped && Held.TryPeek(out var next) && next.Call is not null ? next : null;
 
-    /// <summary>Gets or sets a value indicating whether the poller also reports when the socket has room for more bytes.</summary>
+    /// <summary>Gets or sets a value indicating whether the connection is waiting for its socket to become writable.</summary>
     public bool IsSending { get; set; }
 
     /// <summary>Reads the commands that have arrived. Returns false if the client has closed the connection.</summary>
@@ -62,7 +62,7 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
         return count != 0;
     }
 
-    /// <summary>Passes the first held command to the server, which runs it when it's told to.</summary>
+    /// <summary>Writes the first held command to the server. Call <see cref="SteppedServer.Run"/> to execute it.</summary>
     public void Forward()
     {
         var request = Held.Dequeue();
@@ -89,7 +89,7 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
         return Encoding.ASCII.GetBytes($"-{error}\r\n");
     }
 
-    /// <summary>Sends bytes to the client after any earlier ones. Returns false if some have to wait for room in the socket.</summary>
+    /// <summary>Sends bytes to the client in order. Returns false if the socket's buffer is full and some bytes remain queued.</summary>
     public bool Send(ReadOnlyMemory<byte> bytes)
     {
         _unsent.Enqueue(bytes);
@@ -118,7 +118,7 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
 
         _transaction?.Add(request);
 
-        // A client subscribes again by itself after it has reconnected.
+        // Clients resubscribe automatically after a reconnection, so only the first subscription to a channel is a step.
         var channels = client.Channels.Count;
         client.Channels.UnionWith(request.IsSubscription ? request.Arguments.Skip(1).Select(Encoding.Latin1.GetString) : []);
         return _transaction is null && (request.UsesData || client.Channels.Count > channels);

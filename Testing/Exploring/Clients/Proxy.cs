@@ -12,9 +12,9 @@ namespace RedisTopologies.Testing.Exploring.Clients;
 internal sealed class Proxy(SteppedServer server) : IDisposable
 {
     /// <summary>The maximum number of clients in a run.</summary>
-    public const int MaxClients = 64;
+    private const int MaxClients = 64;
 
-    /// <summary>The number of held commands from which a connection is no longer read.</summary>
+    /// <summary>The maximum number of held commands per connection. Reading pauses at this limit.</summary>
     private const int MaxHeld = 10_000;
 
     private readonly IPoller _poller = INetwork.Default.CreatePoller();
@@ -32,10 +32,10 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
 
     public IEnumerable<Connection> Connections => Clients.SelectMany(client => client.Connections);
 
-    /// <summary>Gets or sets the actor that took the last step. If it's null, there is no race, and no commands are held.</summary>
+    /// <summary>Gets or sets the most recently scheduled actor, or null outside the race. Commands are held only during the race.</summary>
     public Actor? Resumed { get; set; }
 
-    /// <summary>Gets a number that increases with each call, command and access.</summary>
+    /// <summary>Gets a counter of calls, commands, and accesses. The scheduler uses it to detect activity.</summary>
     public int Signals => Volatile.Read(ref _signals);
 
     /// <summary>Starts serving a client, and closes it when the run ends.</summary>
@@ -72,10 +72,10 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         }
     }
 
-    /// <summary>Records that the code under test has done something.</summary>
+    /// <summary>Increments <see cref="Signals"/>.</summary>
     public void Signal() => Interlocked.Increment(ref _signals);
 
-    /// <summary>Waits for the sockets, and serves every command that doesn't have to wait for its turn.</summary>
+    /// <summary>Polls the sockets, and serves the commands that don't need to be scheduled.</summary>
     public void Pump(int milliseconds)
     {
         while (_added.TryDequeue(out var client))
@@ -113,7 +113,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     public void Listen(Client client, bool isListening) =>
         _poller.Watch(client.Listener, client.Token, isListening ? Readiness.Read : Readiness.None);
 
-    /// <summary>Serves the commands that are no longer behind a step, and all commands if there is no race.</summary>
+    /// <summary>Serves each connection's commands up to its next step. Outside the race, all commands are served.</summary>
     public void ServeUnheld()
     {
         foreach (var connection in Connections.Where(connection => connection.Held.Count > 0).ToArray())
@@ -136,7 +136,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     }
 
     /// <summary>Sends the server's output to the clients.</summary>
-    /// <param name="footprint">The footprint of the step that caused the output, which becomes global if there is any.</param>
+    /// <param name="footprint">The footprint of the current step. It's marked as global if any output is sent.</param>
     public void Deliver(Footprint? footprint = null)
     {
         foreach (var connection in Connections
@@ -200,7 +200,10 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         }
     }
 
-    /// <summary>Returns the call that sent a command. If the caller is unknown, it's the client's last one or the resumed actor.</summary>
+    /// <summary>
+    /// Returns the call that sent a command. If the caller is unknown, the command is attributed to the client's previous caller or to <see
+    /// cref="Resumed"/>.
+    /// </summary>
     private Call OnStep(Client client)
     {
         Signal();
@@ -216,6 +219,9 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         return client.LastCall = new(actor, call?.Site);
     }
 
-    /// <summary>Returns the actor for a client's message handlers. It's numbered in the order in which clients are created.</summary>
+    /// <summary>
+    /// Returns the actor that represents a client's message handlers. Its index is based on the client's position, so it's the same in
+    /// every run.
+    /// </summary>
     private Actor GetHandlers(Client client) => client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, Wake);
 }

@@ -44,7 +44,7 @@ internal sealed class Request
     /// <summary>Gets the commands that an <c>EXEC</c> runs.</summary>
     public IReadOnlyList<Request> Queued { get; set; } = [];
 
-    /// <summary>Gets or sets the call that sent the command, or null if the command isn't a step, like a handshake.</summary>
+    /// <summary>Gets or sets the call that sent the command, or null if the command isn't a step.</summary>
     public Call? Call { get; set; }
 
     /// <summary>
@@ -61,7 +61,9 @@ internal sealed class Request
 
     public bool MayPublish => Name is "PUBLISH" or "SPUBLISH" || Queued.Any(one => one.MayPublish);
 
-    /// <summary>Gets text that is the same when an actor repeats the command. An attempt to write can have a new ID or timestamp.</summary>
+    /// <summary>
+    /// Gets a string that identifies repeated attempts of the same command. IDs and timestamps in the values of a write are masked.
+    /// </summary>
     public string Signature => field ??= string.Join(' ', Queued.Prepend(this).SelectMany(request => request.Arguments)
         .Select(argument => Encoding.Latin1.GetString(argument, 0, Math.Min(argument.Length, MaxComparedBytes)))
         .Select(argument => MayWrite ? Text.Mask(argument) : argument).Concat(GetKeys(database: 0).Select(key => key.Name)));

@@ -4,7 +4,7 @@ using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
-/// <summary>Lets the actors of one run take their steps in the order that a schedule chooses.</summary>
+/// <summary>Executes the steps of a run's actors in the order that a schedule chooses.</summary>
 internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Proxy proxy, Waiter waiter, ExplorerOptions options)
 {
     /// <summary>The maximum number of steps in a run.</summary>
@@ -54,7 +54,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
     /// <summary>Gets the actors that had to wait because they were polling.</summary>
     public HashSet<Actor> Pollers { get; } = [];
 
-    /// <summary>Gets the actors that were passed over because they were waiting for something other than Redis.</summary>
+    /// <summary>Gets the actors that were skipped because they were waiting for something other than Redis.</summary>
     public HashSet<Actor> Stalled { get; } = [];
 
     private IEnumerable<Actor> WithHandlers => actors.Concat(proxy.Clients.Select(client => client.Handlers).OfType<Actor>());
@@ -125,7 +125,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         _polling.Record(actor.Index, step is { Footprint.Writes.Count: 0, Request: { } request } ? request.Signature : "", step.Footprint);
         if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply && client!.CanFlush)
         {
-            // A client that has nothing more to do needs no new connection, unless the scenario uses it later.
+            // Skip the reconnection if the actor has finished. The client is served again if the scenario uses it.
             proxy.Listen(client, isListening: false);
             actor.IsWatched = true;
             waiter.Until(() => (actor.IsFinished || signals != proxy.Signals) && !actor.IsRunning, ReconnectDelay);
@@ -134,7 +134,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         }
         else if (choice.Fault == ExplorerFaults.Crash && step.Request is null)
         {
-            // The access is the actor's last effect. Its code runs until it needs another turn.
+            // Let the actor complete the access. It's never scheduled again after its next command or access.
             waiter.Until(() => waiter.IsWaiting(actor), options.HangTimeout);
         }
 
@@ -146,7 +146,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         return step;
     }
 
-    /// <summary>Lets time pass while no step is possible. Returns false if the race has ended.</summary>
+    /// <summary>Waits until a step becomes possible. Returns false if the race has ended.</summary>
     private bool WaitForProgress()
     {
         // Further attempts of a polling actor aren't steps. Their number depends on the actor's own timeout.
@@ -156,7 +156,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, SteppedServer server, Pr
         while (!actors.All(actor => actor.IsOver) && TimeProvider.System.GetElapsedTime(start) < limit
             && waiter.Until(CanContinue, actors.Any(actor => actor.IsStalled && !actor.IsOver) ? options.HangTimeout : TimeSpan.Zero))
         {
-            // The server's clock keeps up meanwhile, because an actor may be waiting for a key to expire.
+            // Advance the server's clock in real time, because an actor may be waiting for a key to expire.
             var expired = new Footprint(string.Empty);
             server.AdvanceTo(serverStart + (long)TimeProvider.System.GetElapsedTime(start).TotalMilliseconds, expired);
             _polling.Record(actor: -1, string.Empty, expired);

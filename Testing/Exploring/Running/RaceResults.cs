@@ -11,7 +11,7 @@ internal sealed record Failure(string Text, Exception? Exception = null)
     public string Summary => Exception is null ? Text : $"{Exception.GetType().Name}: {Exception.Message}";
 }
 
-/// <summary>Decides what became of each actor in a race, and whether that alone fails the run.</summary>
+/// <summary>Determines the result of each actor in a race, and whether any result fails the run.</summary>
 internal static class RaceResults
 {
     public static ActorResult GetResult(Actor actor) => actor.IsStopped ? new(ActorOutcome.Unknown, Exception: null)

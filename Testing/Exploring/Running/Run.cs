@@ -7,8 +7,8 @@ using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
-/// <summary>Runs a scenario once: its setup, its race, its assertions, and the cleanup.</summary>
-/// <remarks>The scenario runs on the thread pool, and its calls to this class only leave messages for the scheduler's thread.</remarks>
+/// <summary>Executes one run of a scenario, including the setup, the race, the assertions, and the cleanup.</summary>
+/// <remarks>The scenario runs on the thread pool, and its calls to this class queue work for the scheduler's thread.</remarks>
 internal sealed class Run : IDisposable
 {
     private const string MissingRace = $"The scenario must call {nameof(ExplorerRun.RaceAsync)}, and await it.";
@@ -16,7 +16,7 @@ internal sealed class Run : IDisposable
     /// <summary>The shortest timeout for the code before and after the race.</summary>
     private static readonly TimeSpan MinScenarioTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time that stopped actors get to unwind, so that they don't run alongside the next run.</summary>
+    /// <summary>The time to wait for stopped actors to finish, so that they don't overlap with the next run.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromMilliseconds(50);
 
     private readonly SteppedServer _server;
@@ -55,10 +55,10 @@ internal sealed class Run : IDisposable
     /// <summary>Gets a value indicating whether a fault made an actor fail, so that the rest of the scenario didn't run.</summary>
     public bool IsUnchecked { get; private set; }
 
-    /// <summary>Gets a value indicating whether an actor made a call after the scheduler had taken the race to be over.</summary>
+    /// <summary>Gets a value indicating whether an actor called Redis after the race had ended.</summary>
     public bool HasLateCall => _hasLateCall;
 
-    /// <summary>Gets the fastest pace that would have seen all of the background work in this run.</summary>
+    /// <summary>Gets the fastest pace that waits long enough for the background work in this run.</summary>
     public Pace NeededPace => _waiter.HasSeenLateWork || Race is { HasLateHandler: true } ? Pace.Slow
         : Race is { HasBackgroundStep: true } ? Pace.Careful
         : Pace.Fast;
@@ -114,7 +114,7 @@ internal sealed class Run : IDisposable
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
     /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
-    /// <param name="behaviors">What the actors have done in earlier runs. Anything new may start background work.</param>
+    /// <param name="behaviors">The command sequences of earlier runs. After a new one, the run waits for background work.</param>
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
     public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads, HashSet<int> behaviors)
     {
@@ -149,7 +149,7 @@ internal sealed class Run : IDisposable
         IsUnchecked = Failure is null && !returnsFailures && Results.Any(result => !result.Succeeded);
         if (Failure is null && !IsUnchecked && !Race.IsTooLong)
         {
-            // Without this, a client could still be reconnecting when the scenario checks its state.
+            // Wait for the clients to reconnect before the scenario checks the result.
             _proxy.ServeUnheld();
             _waiter.Flush(client => client.Users.Any(user => (user.Faults & ~ExplorerFaults.ErrorReply) != ExplorerFaults.None));
             _isChecking = true;
@@ -207,7 +207,7 @@ internal sealed class Run : IDisposable
         }
     }
 
-    /// <summary>Lets stopped actors and the scenario unwind, and disposes the scenario's objects.</summary>
+    /// <summary>Lets the stopped actors and the scenario finish, and disposes the scenario's objects.</summary>
     private void CleanUp(Task scenario)
     {
         var actors = Race?.Actors ?? [];
@@ -239,7 +239,7 @@ internal sealed class Run : IDisposable
     {
         while (_owned.TryPop(out var owned))
         {
-            // An object whose client has crashed may fail to close, which says nothing about the code under test.
+            // Ignore disposal errors, which are expected if the object's client has crashed.
             await DisposeAsync(owned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

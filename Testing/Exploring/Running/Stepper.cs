@@ -10,7 +10,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
     /// <summary>The maximum number of writes that a failover undoes.</summary>
     private const int MaxUndoneWrites = 3;
 
-    /// <summary>The name of the order of all writes in footprints. It determines what a failover undoes.</summary>
+    /// <summary>The footprint name that makes all writes conflict. Their order determines which ones a failover undoes.</summary>
     private const string History = "replication history";
 
     /// <summary>The data before each of the last writes, with the numbers of their steps.</summary>
@@ -27,7 +27,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
 
     public bool CanStep(Actor actor) => !actor.IsStopped && (!actor.Accesses.IsEmpty || FindConnection(actor) is not null);
 
-    /// <summary>Returns the faults of the options that would make a difference to an actor's next step.</summary>
+    /// <summary>Returns the enabled faults that apply to an actor's next step.</summary>
     public IEnumerable<Choice> GetFaults(Actor actor) =>
         actor.IsHandler ? [] : ListFaults(actor).Where(choice => options.Faults.HasFlag(choice.Fault));
 
@@ -71,7 +71,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         return step;
     }
 
-    /// <summary>Takes away an actor's turns and connections, and those of the actors that share them.</summary>
+    /// <summary>Stops an actor and the actors that share its clients, and closes their server sessions.</summary>
     public void Crash(Actor actor, Footprint footprint)
     {
         actor.IsStopped = true;

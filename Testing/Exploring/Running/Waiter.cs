@@ -2,14 +2,16 @@ using RedisTopologies.Testing.Exploring.Clients;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
-/// <summary>Waits until the code under test has done everything that it can do without another step.</summary>
+/// <summary>Waits until the code under test can't make progress without another step.</summary>
 /// <remarks>
 /// An actor that awaits each command needs no timing: after a reply, it either sends a command, declares an access, or finishes. A period
 /// of quiet is needed only for background work. Nothing here depends on the rest of the process being idle.
 /// </remarks>
 internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, CancellationToken cancellationToken)
 {
-    /// <summary>The most that one poll adds to a wait. A pause in a debugger or on a busy machine doesn't cause a timeout.</summary>
+    /// <summary>
+    /// The maximum time that one poll counts toward a timeout. This prevents timeouts while a debugger is paused or the machine is busy.
+    /// </summary>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
@@ -100,7 +102,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
             Until(client.FlushAsync(), hangTimeout, () => client.IsWaiting);
             canFlush &= client.CanFlush;
 
-            // The remaining calls sent nothing, or nothing that is a step.
+            // Discard the remaining calls, which didn't produce a step.
             while (calls-- > 0 && !client.IsWaiting && client.Calls.TryDequeue(out _))
             {
             }
@@ -109,7 +111,7 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         return canFlush;
     }
 
-    /// <summary>Waits briefly after a race, to see whether the actors have left delayed work behind.</summary>
+    /// <summary>Waits briefly after a race to detect delayed background work.</summary>
     public void WatchForLateWork(IReadOnlyList<Actor> actors)
     {
         var signals = proxy.Signals;

@@ -15,12 +15,12 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
 
     private readonly List<Node> _path = [];
 
-    /// <summary>The only run in which each name has appeared, or <see cref="SeveralRuns"/>.</summary>
+    /// <summary>Maps each name to the run in which it appeared, or to <see cref="SeveralRuns"/>.</summary>
     private readonly Dictionary<string, int> _runsByName = new(StringComparer.Ordinal);
     private int _run;
     private int _step;
 
-    /// <summary>Whether the run has diverged or has become equivalent to an earlier one. It then just runs to its end.</summary>
+    /// <summary>Whether the current run has diverged or is equivalent to an earlier run. Its remaining steps aren't recorded.</summary>
     private bool _hasLeftPath;
 
     public string? Divergence { get; private set; }
@@ -77,7 +77,7 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
         return _path.Count > 0;
     }
 
-    /// <summary>Gives up the runs that continue with the current step, so that the search can go on with the others.</summary>
+    /// <summary>Records a divergence, and skips the runs below the current step so that the search can continue.</summary>
     private void Diverge(string difference)
     {
         var where = _step == 0 ? "At the start" : $"After {Choice.Format(_path.Take(_step).Select(node => node.Choice))}";
@@ -91,7 +91,10 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
         .Where(tried => tried.Key.Actor != parent.Choice.Actor && !tried.Value.ConflictsWith(parent.Footprint!, MayBeSame))
         .ToDictionary();
 
-    /// <summary>Compares names from different runs. A name that appears in only one run may be random, such as a key with a GUID.</summary>
+    /// <summary>
+    /// Determines whether two names may refer to the same state. A name that appears in only one run may be random, such as a key that
+    /// contains a GUID.
+    /// </summary>
     private bool MayBeSame(string first, string second) =>
         first == second || (_runsByName.GetValueOrDefault(first) != SeveralRuns && _runsByName.GetValueOrDefault(second) != SeveralRuns);
 
@@ -106,7 +109,7 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
 
         public Choice Choice { get; private set; }
 
-        /// <summary>Gets or sets what the current step did, or null if it hasn't been taken yet.</summary>
+        /// <summary>Gets or sets the footprint of the current choice, or null if it hasn't been executed yet.</summary>
         public Footprint? Footprint { get; set; }
 
         public bool TryAdvance()

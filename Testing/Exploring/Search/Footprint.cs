@@ -6,7 +6,7 @@ internal sealed record Footprint(string Name)
 {
     public HashSet<string> Reads { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Gets the state that really changed. A <c>SET NX</c> that fails only reads its key.</summary>
+    /// <summary>Gets the names of the state that the step modified. A <c>SET NX</c> that fails counts as a read.</summary>
     public HashSet<string> Writes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>

@@ -10,7 +10,7 @@ internal interface ISchedule
     /// <param name="offers">The possible steps. There is at least one without a fault.</param>
     Choice Choose(IReadOnlyList<Choice> offers);
 
-    /// <summary>Records what the chosen step did.</summary>
+    /// <summary>Records the footprint of the chosen step.</summary>
     void Record(Footprint footprint);
 }
 

@@ -9,7 +9,7 @@ using RedisTopologies.Testing.Exploring.Search;
 
 namespace RedisTopologies.Testing.Exploring.Server;
 
-/// <summary>Identifies a key. The name has one character for each byte.</summary>
+/// <summary>Identifies a key. The name is decoded as Latin-1, so it can hold any bytes.</summary>
 internal readonly record struct Key(int Database, string Name)
 {
     public Key(int database, ReadOnlySpan<byte> name)

@@ -8,7 +8,7 @@ using RaftNode.Server.Core;
 
 namespace RedisTopologies.Testing.Exploring.Server;
 
-/// <summary>Provides a server with connections in memory, and with a clock that moves only when <see cref="Now"/> is set.</summary>
+/// <summary>Provides the server with in-memory connections and a manually controlled clock.</summary>
 internal sealed class MemoryMachine : TimeProvider, IMachine, INetwork, IPoller
 {
     private readonly SortedList<int, (MemorySocket Socket, Readiness Wanted)> _sockets = [];

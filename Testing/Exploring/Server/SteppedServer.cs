@@ -16,7 +16,9 @@ namespace RedisTopologies.Testing.Exploring.Server;
 /// <summary>Holds a key's value in the format of <c>DUMP</c>, and its expiration time or 0.</summary>
 internal sealed record SavedKey(byte[] Value, long ExpiresAt);
 
-/// <summary>Runs a RaftNode server on the calling thread. The server does nothing between calls, and its clock stands still.</summary>
+/// <summary>
+/// Runs a RaftNode server on the calling thread. The server is idle between calls, and its clock advances only on request.
+/// </summary>
 internal sealed class SteppedServer : IDisposable
 {
     private readonly ServerResources _resources = new();
@@ -45,7 +47,9 @@ internal sealed class SteppedServer : IDisposable
 
     public Command? FindCommand(in RespRequest request) => _server.Commands.Find(request);
 
-    /// <summary>Deletes all data, and sets the clock to the current time. Returns false if that would turn the clock back.</summary>
+    /// <summary>
+    /// Deletes all data, and sets the clock to the current time. Returns false if the clock is already ahead of that time.
+    /// </summary>
     public bool TryReset()
     {
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
