@@ -9,6 +9,7 @@ prepare_projects() {
   need_dotnet
   install redis-server redis-server
   install openssl openssl
+  install python3 python3
   install chromium chromium
   # Required by the tests that use Node.js clients.
   install npm nodejs npm

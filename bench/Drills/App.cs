@@ -8,7 +8,7 @@ using StackExchange.Redis;
 
 namespace Drills;
 
-/// <summary>The app that the benchmarks drill. Its argument selects its traffic.</summary>
+/// <summary>The app that the <c>overhead</c> benchmark drills.</summary>
 internal static class App
 {
     public const int CommandsPerSecond = 10_000;
@@ -16,19 +16,16 @@ internal static class App
     private const int LatencyRequests = 2000;
     private const int BatchesPerSecond = 100;
 
-    /// <summary>Gets the kinds of irregular traffic.</summary>
-    public static string[] Irregular { get; } = ["random", "rare", "bursts", "startup-job", "subscriptions", "flaky-requests"];
-
     /// <summary>Adds a Redis server without a password, and an app named <c>{name}-app</c> that uses it.</summary>
-    public static void Add(IDistributedApplicationBuilder builder, string name, string traffic)
+    public static void Add(IDistributedApplicationBuilder builder, string name)
     {
         var cache = builder.AddRedis(name).WithPassword(null).WithFaultInjection();
         cache.AsTopology().WithRuntime(RedisRuntime.Process).WithTls(false);
-        builder.AddExecutable($"{name}-app", "dotnet", AppContext.BaseDirectory, typeof(App).Assembly.Location, "app", traffic)
+        builder.AddExecutable($"{name}-app", "dotnet", AppContext.BaseDirectory, typeof(App).Assembly.Location, "app")
             .WithHttpEndpoint(env: "ASPNETCORE_HTTP_PORTS").WithReference(cache, "cache").WaitFor(cache);
     }
 
-    public static async Task RunAsync(string traffic)
+    public static async Task RunAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -41,42 +38,9 @@ internal static class App
         app.MapGet("/", async () =>
         {
             await database.StringGetAsync($"page:{Guid.NewGuid()}");
-            var chance = traffic == "flaky-requests" ? Random.Shared.NextDouble() : 1;
-            await Task.Delay(chance < 0.1 ? 2500 : 0);
-            return chance < 0.05 ? Results.StatusCode(503) : Results.Ok();
+            return Results.Ok();
         });
-        _ = Task.Run(() => WorkAsync(redis, traffic));
         await app.RunAsync();
-    }
-
-    private static async Task WorkAsync(ConnectionMultiplexer redis, string traffic)
-    {
-        static Task PauseAsync(double mean) => Task.Delay(TimeSpan.FromSeconds(-mean * Math.Log(1 - Random.Shared.NextDouble())));
-        async Task BurstAsync(double seconds)
-        {
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < seconds; await Task.Delay(100))
-            {
-                await redis.GetDatabase().ListLeftPushAsync("jobs", "job");
-            }
-        }
-
-        if (traffic == "startup-job")
-        {
-            await BurstAsync(10 + (20 * Random.Shared.NextDouble()));
-        }
-
-        while (traffic is "random" or "rare" or "bursts" or "subscriptions")
-        {
-            var channel = RedisChannel.Literal($"room:{Guid.NewGuid()}");
-            await (traffic switch
-            {
-                "bursts" => BurstAsync(25 * Random.Shared.NextDouble()),
-                "subscriptions" => redis.GetSubscriber().SubscribeAsync(channel, (_, _) => { }),
-                _ => redis.GetDatabase().StringIncrementAsync($"count:{"abc"[Random.Shared.Next(3)]}"),
-            });
-            await PauseAsync(traffic switch { "random" => 1, "rare" => 4, _ => 20 });
-            await redis.GetSubscriber().UnsubscribeAllAsync();
-        }
     }
 
     /// <summary>Writes distinct keys at a fixed rate, and returns their number. Half are words, which are harder to generalize.</summary>

@@ -14,7 +14,7 @@ internal static class Overhead
 
     public static async Task RunAsync()
     {
-        await using var application = await TestApplication.StartAsync(builder => App.Add(builder, "cache", "none"));
+        await using var application = await TestApplication.StartAsync(builder => App.Add(builder, "cache"));
         var cache = application.Topology("cache");
         var (direct, relayed) = (cache.Nodes[0].Resource.GetDirectEndpoint().Port, cache.Options.Endpoints[0].Port);
         using var app = application.CreateHttpClient("cache-app");
