@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Dashboard;
@@ -14,12 +16,18 @@ internal sealed record AppHostServices(
     ResourceCommandService Commands,
     ResourceLoggerService ResourceLoggers,
     ILoggerFactory Loggers,
+    IServiceProvider Provider,
     IConfiguration Configuration,
     IHostEnvironment Environment,
     IHostApplicationLifetime Lifetime,
     TimeProvider Time)
 {
     public RelayOrigins Origins { get; } = new();
+
+    /// <summary>Gets the health check service. It's resolved on demand, because the topologies' checks depend on this object.</summary>
+    public HealthCheckService HealthChecks => Provider.GetRequiredService<HealthCheckService>();
+
+    public OperationLeases Leases { get; } = new();
 
     /// <summary>Returns the current state of a resource, or null if it has none yet.</summary>
     public CustomResourceSnapshot? GetState(string resource) =>

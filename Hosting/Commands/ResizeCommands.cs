@@ -85,13 +85,9 @@ internal static class ResizeCommands
     public static async Task<ExecuteCommandResult> ExecuteAsync(
         ExecuteCommandContext context, RunningTopology topology, Func<ResizeRules, PendingResize> choose)
     {
-        if (topology.Controller.FaultRelay is { IsIntercepted: true })
-        {
-            return CommandResults.Failure($"A drill of {topology.Name} is running. Wait for it to end, or cancel it.");
-        }
-
         try
         {
+            using var lease = topology.Services.Leases.Acquire(Operation.Resize, topology.Name);
             return CommandResults.Success(await topology.Resizer.ResizeAsync(choose, context.CancellationToken).ConfigureAwait(false));
         }
         catch (Exception failure) when (failure is DistributedApplicationException or RedisException)

@@ -1,14 +1,25 @@
+using System.Globalization;
+using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Requests;
 
 namespace RedisTopologies.Hosting.Drills;
 
 /// <summary>
-/// Holds the options that a user enters for one drill, on the command line or the live page. Each is a comma-separated list.
+/// Holds the options that a user enters for one drill, on the command line or the live page. Lists are separated by commas.
 /// </summary>
 /// <param name="Scenarios">The scenarios and sets, which replace those that the AppHost selects.</param>
 /// <param name="Requests">Additional requests, each in the form <c>[resource:][METHOD ]/path</c> or <c>[resource:]file.http</c>.</param>
-/// <param name="Accept">Additional accepted findings, each in the form <c>resource[:scenario]</c>.</param>
-internal sealed record DrillArguments(string? Scenarios = null, string? Requests = null, string? Accept = null)
+/// <param name="Accept">Additional accepted findings, each in the form <c>resource[:scenario[:cause]]</c> or <c>resource:exit</c>.</param>
+/// <param name="MaxErrors">The error budget, such as <c>1%</c>.</param>
+/// <param name="MaxLatency">The latency budget, such as <c>1s</c>.</param>
+/// <param name="Outage">The duration of an outage, such as <c>40s</c>.</param>
+internal sealed record DrillArguments(
+    string? Scenarios = null,
+    string? Requests = null,
+    string? Accept = null,
+    string? MaxErrors = null,
+    string? MaxLatency = null,
+    string? Outage = null)
 {
     /// <summary>The maximum length of each list.</summary>
     public const int MaxLength = 4000;
@@ -28,13 +39,50 @@ internal sealed record DrillArguments(string? Scenarios = null, string? Requests
             options.Requests.Add(isFile ? new(resource, Request: null, request) : new(resource, DrillRequest.Parse(request), File: null));
         }
 
-        foreach (var parts in Split(Accept).Select(item => item.Split(':', 2, StringSplitOptions.TrimEntries)))
+        options.Accepted.UnionWith(Split(Accept).SelectMany(ParseAccepted));
+        Apply("max-errors", MaxErrors, "a percentage from 0% to 100%, such as 1%", text => options.MaxErrors = ParseShare(text));
+        Apply("max-latency", MaxLatency, "a time from 1ms to 30s, such as 500ms or 1s", text => options.MaxLatency = ParseTime(text));
+        Apply("outage", Outage, "a time from 3s to 10m, such as 40s", text => options.OutageDuration = ParseTime(text));
+    }
+
+    private static IEnumerable<AcceptedResult> ParseAccepted(string item) => item.Split(':', 3, StringSplitOptions.TrimEntries) switch
+    {
+        [var resource, var scenario, var cause] => DrillScenario.Parse(scenario).Select(one => new AcceptedResult(resource, one, cause)),
+        [var resource, AcceptedResult.AnyExit] => [new(resource, Scenario: null, AcceptedResult.AnyExit)],
+        [var resource, var name] when !DrillScenario.Selections.Any(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)) =>
+            throw new DistributedApplicationException($"{DrillScenario.DescribeUnknown(name)} For a cause, use '{resource}:all:{name}'."),
+        [var resource, var scenario] => DrillScenario.Parse(scenario).Select(one => new AcceptedResult(resource, one, Cause: null)),
+        var parts => [new(parts[0], Scenario: null, Cause: null)],
+    };
+
+    private static void Apply(string name, string? text, string expected, Action<string> set)
+    {
+        try
         {
-            options.Accepted.UnionWith(parts is [var resource, var scenario]
-                ? DrillScenario.Parse(scenario).Select(one => (resource, (DrillScenario?)one))
-                : [(parts[0], null)]);
+            if (!string.IsNullOrWhiteSpace(text))
+            {
+                set(text.Trim().ToLowerInvariant());
+            }
+        }
+        catch (Exception failure) when (failure is FormatException or OverflowException or ArgumentException)
+        {
+            throw new DistributedApplicationException($"'{text}' isn't valid for {name}. Specify {expected}.", failure);
         }
     }
+
+    private static double ParseShare(string text) =>
+        text is "0" ? 0 : text is [.. var number, '%'] ? ParseNumber(number) / 100 : throw new FormatException();
+
+    private static TimeSpan ParseTime(string text) => text switch
+    {
+        [.. var number, 'm', 's'] => TimeSpan.FromMilliseconds(ParseNumber(number)),
+        [.. var number, 's'] => TimeSpan.FromSeconds(ParseNumber(number)),
+        [.. var number, 'm'] => TimeSpan.FromMinutes(ParseNumber(number)),
+        _ => throw new FormatException(),
+    };
+
+    private static double ParseNumber(string text) =>
+        double.Parse(text.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
 
     private static string[] Split(string? list) => list?.Length > MaxLength
         ? throw new DistributedApplicationException($"An argument of a drill can have at most {MaxLength} characters.")

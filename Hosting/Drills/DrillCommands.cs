@@ -20,15 +20,18 @@ internal static class DrillCommands
         var builder = application.CreateResourceBuilder(topology.Resource);
         builder.AddCommand(Run, "Run drill", context => RunAsync(context, slot), new CommandOptions
         {
-            Description = $"Takes the apps that use {topology.Name} through Redis failures, and reports what doesn't recover. "
-                + DescribeEffect(slot),
+            Description = $"Takes the apps that use {topology.Name} through Redis failures, and reports what their users see "
+                + "and what doesn't recover. " + DescribeEffect(slot),
             IconName = "Beaker",
             IsHighlighted = true,
             Arguments =
             [
                 Text("requests", "Requests", "Paths or .http files to send every second, separated by commas.", "api:/products, Api.http"),
                 Text("scenarios", "Scenarios", "Scenarios or sets of scenarios, separated by commas.", "all"),
-                Text("accept", "Accepted findings", "Findings that don't fail the drill, separated by commas.", "api:down-at-startup"),
+                Text("accept", "Accepted findings", "Findings to allow, as resource[:scenario[:cause]] or resource:exit.", "api:exit"),
+                Text("max-errors", "Error budget", "The percentage of each request that may fail in a scenario.", "1%"),
+                Text("max-latency", "Latency budget", "The longest time that a request may take in a scenario.", "1s"),
+                Text("outage", "Outage duration", "How long Redis is down in an outage.", "15s"),
             ],
             UpdateState = context => slot.IsRunning ? ResourceCommandState.Disabled : TopologyCommands.WhenServing(context),
         });
@@ -66,14 +69,18 @@ internal static class DrillCommands
         string? Get(string name) => context.Arguments.TryGetByName(name, out var input) ? input.Value : null;
         try
         {
-            var arguments = new DrillArguments(Get("scenarios"), Get("requests"), Get("accept"));
+            var arguments = new DrillArguments(
+                Get("scenarios"), Get("requests"), Get("accept"), Get("max-errors"), Get("max-latency"), Get("outage"));
             var running = await slot.StartAsync(arguments.ApplyTo, context.Logger, context.CancellationToken).ConfigureAwait(false);
             var report = await running.ConfigureAwait(false);
+
+            // The Aspire CLI prints the message only if the command fails.
+            var text = report.Outcome == DrillOutcome.Passed ? report.ToString() : ReportText.WriteDetails(report);
             return new()
             {
                 Success = report.Outcome == DrillOutcome.Passed,
                 Message = report.Summary,
-                Data = new() { Value = ReportText.WriteDetails(report), Format = CommandResultFormat.Text, DisplayImmediately = true },
+                Data = new() { Value = text, Format = CommandResultFormat.Text, DisplayImmediately = true },
             };
         }
         catch (DistributedApplicationException failure)

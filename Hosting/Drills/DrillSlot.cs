@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Execution;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Running;
 
@@ -10,12 +11,12 @@ namespace RedisTopologies.Hosting.Drills;
 /// <summary>
 /// Runs the drills of one topology, one at a time, and keeps the last report. The command, the page and tests all use it.
 /// </summary>
-internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, string appHostDirectory)
+internal sealed class DrillSlot(RunningTopology topology, string appHostDirectory)
 {
     /// <summary>The name of the resource property that shows the current step.</summary>
     public const string ProgressName = "drill.progress";
 
-    private volatile DrillResults? _running;
+    private volatile DrillProgress? _running;
     private volatile DrillReport? _last;
     private volatile TaskCompletionSource _canceled = new();
 
@@ -24,16 +25,13 @@ internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, stri
     public bool IsRunning => _running is not null;
 
     /// <summary>Gets the report of the running or last drill, or null if there has been none.</summary>
-    public DrillReport? Report => _running?.GetReport(hasEnded: false) ?? _last;
+    public DrillReport? Report => _running?.Report ?? _last;
 
-    /// <summary>Gets the reason that a drill can't start now, or null if it can.</summary>
-    public string? Obstacle => topology.Controller.Faults.UnavailableReason
+    /// <summary>Gets the reason that the topology can't be drilled even if it's idle, or null if it can.</summary>
+    private string? Obstacle => topology.Controller.Faults.UnavailableReason
         ?? (topology.Controller.Description?.Health != TopologyHealth.Healthy ? $"{topology.Name} isn't healthy. Start or repair it first."
-            : topology.Controller.Faults.Active.Count > 0 ? $"{topology.Name} has an injected fault. Heal it first."
             : topology.Plan.Membership.IsRetired ? $"{topology.Name} was retired by a migration."
-            : topology.Plan.Membership.Resize is not null || topology.Controller.RepairSuspension.Token.IsCancellationRequested
-                ? $"{topology.Name} is in a resize or an experiment. Wait for it to end."
-                : null);
+            : null);
 
     /// <summary>Starts a drill.</summary>
     /// <param name="configure">Changes the options after the AppHost's own callbacks have run, or null.</param>
@@ -43,7 +41,7 @@ internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, stri
     /// <exception cref="DistributedApplicationException">The options are invalid, or a drill can't start now.</exception>
     public async Task<Task<DrillReport>> StartAsync(Action<DrillOptions>? configure, ILogger logger, CancellationToken cancellationToken)
     {
-        slots.ThrowIfReserved(topology.Resource);
+        topology.Services.Leases.ThrowIfBusy(Operation.Drill, topology.Name);
         var options = new DrillOptions();
         topology.Resource.Annotations.OfType<DrillAnnotation>().ToList().ForEach(annotation => annotation.Configure(options));
         configure?.Invoke(options);
@@ -54,24 +52,24 @@ internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, stri
 
         var apps = await AppFinder.FindAsync(topology, options, appHostDirectory, cancellationToken).ConfigureAwait(false);
         var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
-        var results = new DrillResults(topology, options, apps, text =>
+        var drill = new Drill(topology, options, apps, text =>
         {
             HostingLog.DrillProgress(logger, text);
             progress.Report(text);
         });
-        var reservation = slots.Reserve([topology.Resource, .. apps.Select(app => app.Resource).OfType<IResource>()]);
-        (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), results);
+        var lease = topology.Services.Leases.Acquire(
+            Operation.Drill, [topology.Name, .. apps.Where(app => app.Resource is not null).Select(app => app.Name)]);
+        (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);
         return Task.Run(RunAsync, CancellationToken.None);
 
         async Task<DrillReport> RunAsync()
         {
-            using var reserved = reservation;
+            using var held = lease;
             await using var shown = progress.ConfigureAwait(false);
             try
             {
-                await RunUntilCanceledAsync(new Drill(topology, options, apps, results), cancellationToken).ConfigureAwait(false);
-                var report = results.GetReport(hasEnded: true);
-                return _last = ReportFiles.Save(report, options.ReportDirectory, topology.Services.Time.GetLocalNow());
+                var report = await RunUntilCanceledAsync(drill, cancellationToken).ConfigureAwait(false);
+                return _last = ReportFiles.Save(report, drill.Timeline, options.ReportDirectory, topology.Services.Time.GetLocalNow());
             }
             finally
             {
@@ -83,14 +81,14 @@ internal sealed class DrillSlot(RunningTopology topology, DrillSlots slots, stri
     /// <summary>Cancels the running drill, without waiting for the apps to be restored. Returns false if there is none.</summary>
     public bool Cancel() => IsRunning && (_canceled.TrySetResult() || IsRunning);
 
-    private async Task RunUntilCanceledAsync(Drill drill, CancellationToken cancellationToken)
+    private async Task<DrillReport> RunUntilCanceledAsync(Drill drill, CancellationToken cancellationToken)
     {
         var shutdown = topology.Services.Lifetime.ApplicationStopping;
         using var canceled = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, shutdown);
         var running = drill.RunAsync(canceled.Token);
         await Task.WhenAny(running, _canceled.Task).ConfigureAwait(false);
         await canceled.CancelAsync().ConfigureAwait(false);
-        await running.ConfigureAwait(false);
+        return await running.ConfigureAwait(false);
     }
 }
 

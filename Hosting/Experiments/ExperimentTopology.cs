@@ -20,6 +20,11 @@ internal sealed class ExperimentTopology(RunningTopology topology)
 
     public TimeProvider Time => topology.Services.Time;
 
+    /// <summary>Marks the topology as busy and suspends its repair, until the returned object is disposed.</summary>
+    /// <exception cref="DistributedApplicationException">A drill is running.</exception>
+    public IDisposable Reserve() =>
+        new Reservation(topology.Services.Leases.Acquire(Operation.Experiment, Name), Controller.RepairSuspension.Suspend());
+
     /// <summary>Throws if a fault names an unknown node, or needs the relay and the topology has none.</summary>
     public void Validate(FaultDefinition fault)
     {
@@ -91,4 +96,9 @@ internal sealed class ExperimentTopology(RunningTopology topology)
 
     /// <summary>Returns the current state of a node's resource, or null if it has none yet.</summary>
     public CustomResourceSnapshot? GetState(string node) => topology.Services.GetState(node);
+
+    private sealed class Reservation(params IDisposable[] holds) : IDisposable
+    {
+        public void Dispose() => Array.ForEach(holds, hold => hold.Dispose());
+    }
 }

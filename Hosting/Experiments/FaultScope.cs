@@ -43,7 +43,7 @@ public sealed class FaultScope : IAsyncDisposable
         var target = await SelectTargetAsync(topology, fault, cancellationToken).ConfigureAwait(false);
         var running = new RunningFault(topology, fault.Definition, target);
         var before = await topology.Activity.SampleAsync(target.Shard.Nodes, cancellationToken).ConfigureAwait(false);
-        var suspension = topology.Controller.RepairSuspension.Suspend();
+        var suspension = topology.Reserve();
         try
         {
             await running.StartAsync(onEffect: null, waitForWrite: null, cancellationToken).ConfigureAwait(false);

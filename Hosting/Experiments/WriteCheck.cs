@@ -132,7 +132,7 @@ internal sealed partial class WriteCheck<T>(
         }
 
         var running = new RunningFault(topology, fault.Definition, target);
-        _suspension = topology.Controller.RepairSuspension.Suspend();
+        _suspension = topology.Reserve();
         var held = HoldFaultAsync(running, target, cancellationToken);
         await held.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

@@ -8,6 +8,7 @@ namespace RedisTopologies.Hosting.Faults;
 /// <param name="plan">The plan of the topology.</param>
 /// <param name="relay">The topology's fault relay, or null if it has none.</param>
 /// <param name="repairs">The switch that keeps the watcher from repairing the topology during a fault.</param>
+/// <param name="leases">The operations that are running.</param>
 /// <param name="verify">Throws if a fault would miss a link that it should affect.</param>
 /// <param name="publish">Shows the active faults in the dashboard.</param>
 /// <param name="logger">The topology's logger.</param>
@@ -16,6 +17,7 @@ internal sealed class FaultInjector(
     TopologyPlan plan,
     FaultRelay? relay,
     RepairSuspension repairs,
+    OperationLeases leases,
     Func<NetworkFault, CancellationToken, Task> verify,
     Func<Task> publish,
     ILogger logger)
@@ -25,7 +27,7 @@ internal sealed class FaultInjector(
 
     private readonly SemaphoreSlim _changing = new(1, 1);
     private volatile IReadOnlyList<ActiveFault> _active = [];
-    private IDisposable? _suspension;
+    private IDisposable[] _holds = [];
 
     /// <summary>Gets the faults that are in effect, oldest first.</summary>
     public IReadOnlyList<ActiveFault> Active => _active;
@@ -46,6 +48,7 @@ internal sealed class FaultInjector(
     /// <exception cref="DistributedApplicationException">The fault is invalid, or it can't be injected on this machine.</exception>
     public async Task<ActiveFault> InjectAsync(NetworkFault fault, CancellationToken cancellationToken)
     {
+        using var lease = fault is ClientFault ? null : leases.Acquire(Operation.Fault, plan.Name);
         var available = GetRelay(fault.Nodes);
         var injected = new ActiveFault(fault, ended => EndAsync(active => active == ended));
         await ChangeAsync(
@@ -69,6 +72,7 @@ internal sealed class FaultInjector(
     /// <exception cref="DistributedApplicationException">Network faults aren't available.</exception>
     public async Task<int> ResetConnectionsAsync(string node, CancellationToken cancellationToken)
     {
+        using var lease = leases.Acquire(Operation.Fault, plan.Name);
         var (available, count) = (GetRelay([node]), 0);
         await ChangeAsync(
             async () =>
@@ -80,9 +84,9 @@ internal sealed class FaultInjector(
         return count;
     }
 
-    /// <summary>Ends the faults that name a node, or all faults if the node is null. Returns the faults that ended.</summary>
+    /// <summary>Ends the faults that name a node, or any node if the argument is null. Returns the faults that ended.</summary>
     public Task<IReadOnlyList<ActiveFault>> HealAsync(string? node = null) =>
-        EndAsync(active => node is null || active.Fault.Nodes.Contains(node));
+        EndAsync(active => active.Fault.Nodes.Any(name => name == (node ?? name)));
 
     /// <summary>Ends the faults that don't outlast a restart of the node.</summary>
     public Task OnNodeStartingAsync(string node) => GetFaults(node).Any(fault => fault.EndsOnRestart)
@@ -93,8 +97,6 @@ internal sealed class FaultInjector(
     {
         var names = plan.Nodes.Select(node => node.Name).ToArray();
         return relay is null ? throw new DistributedApplicationException(UnavailableReason!)
-            : relay.IsIntercepted
-                ? throw new DistributedApplicationException($"A drill of {plan.Name} is running. Wait for it to end, or cancel it.")
             : nodes.Except(names).FirstOrDefault() is { } unknown
                 ? throw new DistributedApplicationException(
                     $"{plan.Name} has no node '{unknown}'. Its nodes are {string.Join(", ", names)}.")
@@ -132,10 +134,10 @@ internal sealed class FaultInjector(
         }
         finally
         {
-            var previous = _suspension;
-            _suspension = _active.Count > 0 ? repairs.Suspend() : null;
+            var previous = _holds;
+            _holds = _active.Count > 0 ? [repairs.Suspend(), leases.Hold(Operation.Fault, plan.Name)] : [];
             relay?.Apply(_active);
-            previous?.Dispose();
+            Array.ForEach(previous, hold => hold.Dispose());
             _changing.Release();
         }
 

@@ -9,14 +9,8 @@ using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Faults;
 
-/// <summary>Serves a client connection in place of the fault relay, until the connection ends.</summary>
-/// <param name="connection">The connection.</param>
-/// <param name="port">The port that the client connected to.</param>
-/// <param name="tls">The means to decrypt the connection, or null if the port doesn't use TLS.</param>
-internal delegate Task ClientInterceptor(RelayConnection connection, AnnouncedPort port, TlsTerminator? tls);
-
 /// <summary>Listens on the announced ports of a topology's nodes, forwards connections to the nodes, and applies faults to them.</summary>
-internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService notifications, TimeProvider time)
+internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService notifications, RelayOrigins origins, TimeProvider time)
     : IDisposable
 {
     private readonly Lock _gate = new();
@@ -26,7 +20,7 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     private readonly Lazy<TlsTerminator> _tls = new(() => new TlsTerminator(plan.Tls!.Server));
     private ILookup<IResource, AnnouncedPort>? _ports;
     private IReadOnlyList<ActiveFault> _faults = [];
-    private volatile ClientInterceptor? _interceptor;
+    private volatile IClientObserver? _observer;
 
     /// <summary>Whether new connections are identified before they are forwarded, which is needed only while there are faults.</summary>
     private bool _identifiesCallers;
@@ -34,25 +28,27 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     /// <summary>Gets the number of bytes that are held back or delayed in the relay.</summary>
     public long QueuedBytes => GetConnections().Sum(one => (long)one.Connection.Requests.QueuedBytes + one.Connection.Replies.QueuedBytes);
 
-    /// <summary>Gets a value indicating whether client connections are passed to a <see cref="ClientInterceptor"/>.</summary>
-    public bool IsIntercepted => _interceptor is not null;
-
     /// <summary>Gets the links of the connections whose callers have been identified.</summary>
     public IReadOnlyList<Link> Links => [.. GetConnections().Select(connection => connection.Requests).OfType<Link>()];
+
+    /// <summary>Gets the means to open a TLS session to a client port, or null if the nodes don't use TLS.</summary>
+    public TlsTerminator? Tls => plan.Tls is null ? null : _tls.Value;
+
+    /// <summary>Gets the addresses on which the announced ports listen.</summary>
+    public IPAddress[] Addresses => plan.IsOnLoopback ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
+        : plan.Decision.IsContainer ? [AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress)]
+        : [plan.AnnounceAddress, IPAddress.Loopback];
 
     /// <summary>Creates the announced ports, which stay closed until their node starts. Canceling the token stops the relay.</summary>
     public void Start(
         Func<IRedisNodeResource, NodeAddress> getAnnounced, Func<IRedisNodeResource, NodeAddress> getDirect, CancellationToken stopping)
     {
-        IPAddress[] addresses = plan.IsOnLoopback ? [plan.AnnounceAddress, IPAddress.Loopback, IPAddress.IPv6Loopback]
-            : plan.Decision.IsContainer ? [AnnounceAddresses.GetPublishAddress(plan.AnnounceAddress)]
-            : [plan.AnnounceAddress, IPAddress.Loopback];
         var ports = (
             from node in plan.Nodes
             let announced = getAnnounced(node)
             let direct = getDirect(node)
             from pair in announced.Ports.Zip(direct.Ports)
-            select new AnnouncedPort(pair.First, addresses, (caller, port) => ServeAsync(caller, port, owner: null), time, stopping)
+            select new AnnouncedPort(pair.First, Addresses, (caller, port) => ServeAsync(caller, port, owner: null), time, stopping)
             {
                 Node = node,
                 Target = new RedisEndpoint(direct.Host, pair.Second),
@@ -99,10 +95,18 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     {
         lock (_gate)
         {
-            (_faults, _identifiesCallers) = (faults, faults.Count > 0 || IsIntercepted);
+            static bool ClosesPorts(ActiveFault active) => active.Fault is ClientFault.Refusal { ClosesPorts: true };
+            if (faults.Any(ClosesPorts) is var isRefusing && isRefusing != _faults.Any(ClosesPorts))
+            {
+                _ports!.SelectMany(node => node).Where(port => !port.IsBus).ToList().ForEach(port => port.SetRefusing(isRefusing));
+            }
+
+            var injected = faults.Except(_faults).Select(active => active.Fault).ToList();
+            (_faults, _identifiesCallers) = (faults, faults.Count > 0 || _observer is not null);
             foreach (var connection in _connections)
             {
                 connection.Apply(faults);
+                injected.ForEach(connection.OnInjected);
                 if (connection.NeedsDecryption)
                 {
                     // The relay can decrypt only a session whose handshake it has performed, so make the client reconnect.
@@ -112,28 +116,16 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
         }
     }
 
-    /// <summary>Closes all client connections, and passes new ones to an interceptor until <see cref="EndInterception"/>.</summary>
+    /// <summary>Closes all client connections, and reports new ones to an observer until <see cref="EndObservation"/>.</summary>
     /// <inheritdoc cref="IdentifyCallersAsync" path="/exception"/>
-    public async Task InterceptClientsAsync(ClientInterceptor interceptor, CancellationToken cancellationToken)
+    public async Task ObserveClientsAsync(IClientObserver observer, CancellationToken cancellationToken)
     {
         await IdentifyCallersAsync(cancellationToken).ConfigureAwait(false);
-        _interceptor = interceptor;
-        foreach (var client in GetConnections().Where(connection => connection is { Requests.From: null, Port.IsBus: false }))
-        {
-            client.Connection.Close();
-        }
+        SetObserver(observer);
     }
 
-    public void EndInterception()
-    {
-        _interceptor = null;
-        RefuseClients(isRefusing: false);
-        Apply(_faults);
-    }
-
-    /// <summary>Closes or reopens the client ports of all nodes. Established connections aren't affected.</summary>
-    public void RefuseClients(bool isRefusing) =>
-        _ports!.SelectMany(node => node).Where(port => !port.IsBus).ToList().ForEach(port => port.SetRefusing(isRefusing));
+    /// <summary>Closes the observed connections, and forwards new ones to the nodes again.</summary>
+    public void EndObservation() => SetObserver(observer: null);
 
     /// <summary>Resets the identified connections to and from a node, and returns their number.</summary>
     public int Reset(string node)
@@ -170,6 +162,20 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
         }
     }
 
+    private void SetObserver(IClientObserver? observer)
+    {
+        lock (_gate)
+        {
+            if (_observer != observer)
+            {
+                _connections.Where(connection => connection.IsClient).ToList().ForEach(client => client.Connection.Close());
+            }
+
+            _observer = observer;
+            Apply(_faults);
+        }
+    }
+
     private FaultConnection[] GetConnections()
     {
         lock (_gate)
@@ -196,22 +202,34 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     /// <param name="owner">The node whose tunnel the connection arrived through, or null if it arrived on the port itself.</param>
     private async Task ServeAsync(RelayConnection accepted, AnnouncedPort port, IRedisNodeResource? owner)
     {
-        using var connection = new FaultConnection(accepted, port, () => IdentifyAsync(accepted, port, owner));
+        using var connection = new FaultConnection(accepted, port, () => IdentifyAsync(accepted, port, owner))
+        {
+            Origin = origins.Trace(accepted),
+        };
         if (!TryAdd(connection))
         {
             await connection.IdentifyAsync().ConfigureAwait(false);
             TryAdd(connection);
         }
 
+        var observer = connection.IsClient ? _observer : null;
         try
         {
-            var serving = _interceptor is { } intercept && connection is { Requests.From: null, Port.IsBus: false }
-                ? intercept(accepted, port, port.IsTls ? _tls.Value : null)
-                : accepted.ForwardAsync(port.Target, connection.IsDecrypted ? _tls.Value : null);
-            await serving.ConfigureAwait(false);
+            await (observer?.OnOpenedAsync(connection) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (connection.IsRefused)
+            {
+                accepted.Reset();
+                return;
+            }
+
+            connection.IsDecrypted |= port.IsTls && observer is not null;
+            var target = observer?.GetTarget(connection) ?? port.Target;
+            await accepted.ForwardAsync(target, connection.IsDecrypted ? Tls : null).ConfigureAwait(false);
+            await connection.StaySilentAsync(time).ConfigureAwait(false);
         }
         finally
         {
+            observer?.OnClosed(connection);
             lock (_gate)
             {
                 _connections.Remove(connection);

@@ -43,6 +43,11 @@ internal abstract record NetworkFault(IReadOnlyList<string> Nodes)
     /// <summary>Determines whether the fault applies to a link. A node's connections to itself are never affected.</summary>
     public bool Affects(Link link) => link.From != link.To && Matches(link);
 
+    /// <summary>Changes the bytes that a caller sends on an affected link.</summary>
+    public virtual void Alter(Span<byte> requests)
+    {
+    }
+
     protected abstract bool Matches(Link link);
 
     protected virtual LinkRule Apply(LinkRule rule) => rule with { IsHeld = true };
@@ -51,7 +56,7 @@ internal abstract record NetworkFault(IReadOnlyList<string> Nodes)
         ? null
         : string.Create(CultureInfo.InvariantCulture, $"The delay must be from 1 to {MaxDelay.TotalMilliseconds} milliseconds.");
 
-    private static string Format(TimeSpan delay) => string.Create(CultureInfo.InvariantCulture, $"{delay.TotalMilliseconds:0} ms");
+    protected static string Format(TimeSpan delay) => string.Create(CultureInfo.InvariantCulture, $"{delay.TotalMilliseconds:0} ms");
 
     /// <summary>Separates one or more nodes from all other nodes. Clients can still reach both sides.</summary>
     internal sealed record Partition(params IReadOnlyList<string> Nodes) : NetworkFault(Nodes)

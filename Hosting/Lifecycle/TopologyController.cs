@@ -49,8 +49,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _services = services;
         _time = services.Time;
         _logger = services.CreateLogger(plan.Resource);
-        _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, _time) : null;
-        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
+        _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, services.Origins, _time) : null;
+        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time) { GetFaults = Faults.GetFaults };
         _masterTracker = new MasterTracker(plan, _logger, _time);
         _configurator = new NodeConfigurator(plan, _logger, _time);

@@ -37,13 +37,13 @@ internal sealed class Experiment(ExperimentPlan plan, IReadOnlyList<RunningTopol
 
     private static string? GetSkipReason(RunningTopology topology, Fault fault)
     {
-        var controller = topology.Controller;
+        var (controller, operation) = (topology.Controller, topology.Services.Leases.Find(topology.Name));
         return !topology.Plan.Shape.HasReplicas ? NoReplica
             : topology.Plan.Decision.Error is { } problem ? $"It can't run on this machine: {problem.TrimEnd('.')}."
             : fault.Definition.Network is not null && controller.Faults.UnavailableReason is { } reason ? reason
             : topology.Plan.Membership.IsRetired ? "It was retired by a migration."
-            : topology.Plan.Membership.Resize is not null ? "It's being resized."
-            : controller.FaultRelay is { IsIntercepted: true } ? "A drill is running on it."
+            : operation == Operation.Drill ? "A drill is running on it."
+            : operation == Operation.Resize ? "It's being resized."
             : controller.Faults.Active.Count > 0 ? "It already has an injected fault. Heal it first."
             : controller.Description is not { } description ? "It isn't running."
             : description.Health != TopologyHealth.Healthy ? $"It isn't healthy: {description.ProblemText.TrimEnd('.')}."

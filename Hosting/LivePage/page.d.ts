@@ -58,13 +58,18 @@ interface RunView extends TimelineView {
 type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport };
 type DrillOutcome = 'pending' | 'running' | 'passed' | 'failed' | 'exited' | 'inconclusive';
 type DrillCause = { id: string; title: string; advice: string; code?: string };
+type DrillFinding = { cause: string; state: string; evidence: string[]; isAccepted: boolean };
+type DrillResource = { name: string; clients: string[]; watched: string[]; unwatched: string[]; costs: DrillRequestCost[] };
+type DrillRequestCost = { request: string; calls: number; roundTrips: number; bytes: number };
+type DrillRequestPoint = { seconds: number; milliseconds: number; status: string; isFailed: boolean; isSlow: boolean };
 
 interface DrillReport {
+  name: string;
   outcome: DrillOutcome;
   summary: string;
   seconds: number;
-  scenarios: { name: string; description: string; skipReason?: string }[];
-  resources: { name: string; clients: string[]; watched: string[] }[];
+  scenarios: { name: string; description: string; skipReason?: string; proof?: string }[];
+  resources: DrillResource[];
   results: DrillResult[];
   causes: DrillCause[];
   warnings: string[];
@@ -79,6 +84,31 @@ interface DrillResult {
   evidence: string[];
   cause?: string;
   isAccepted: boolean;
+  findings: DrillFinding[];
+  impact?: DrillImpact;
+}
+
+interface DrillImpact {
+  isAffected: boolean;
+  summary: string[];
+  start: string;
+  faultSeconds: number;
+  seconds: number;
+  requests: DrillRequestImpact[];
+  health?: DrillRequestImpact;
+  work: { seconds: number; count: number }[];
+}
+
+interface DrillRequestImpact {
+  request: string;
+  isAffected: boolean;
+  sent: number;
+  failed: number;
+  slow: number;
+  baselineMilliseconds: number;
+  medianMilliseconds: number;
+  maxMilliseconds: number;
+  points: DrillRequestPoint[];
 }
 
 /** A command as PageCommands.cs lists it. */

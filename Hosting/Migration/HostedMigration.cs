@@ -2,7 +2,6 @@ using System.Net;
 using RedisLib;
 using RedisLib.Administration.Migration;
 using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Drills;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Forwarding;
@@ -19,9 +18,8 @@ namespace RedisTopologies.Hosting.Migration;
 /// <param name="sourcePlan">The plan of the source, or null if it isn't a topology.</param>
 /// <param name="topology">The target of the migration.</param>
 /// <param name="gateway">The gateway through which containers reach servers on the host.</param>
-/// <param name="drills">The drills, none of which may run on either side at the same time.</param>
 internal sealed class HostedMigration(
-    IResourceWithConnectionString source, TopologyPlan? sourcePlan, RunningTopology topology, Gateway gateway, DrillSlots drills)
+    IResourceWithConnectionString source, TopologyPlan? sourcePlan, RunningTopology topology, Gateway gateway)
 {
     /// <summary>The name of the resource property that shows the progress.</summary>
     public const string ProgressName = "migration.progress";
@@ -78,7 +76,7 @@ internal sealed class HostedMigration(
 
         try
         {
-            using var reservation = drills.Reserve([source, Target]);
+            using var lease = topology.Services.Leases.Acquire(Operation.Migration, source.Name, Target.Name);
             var progress = new ProgressProperty(topology.Services.Notifications, Target, ProgressName, "Migration");
             await using var shown = progress.ConfigureAwait(false);
             var run = await OpenAsync(context, from ?? await FindUnfinishedSourceAsync(context).ConfigureAwait(false), progress)

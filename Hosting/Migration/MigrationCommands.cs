@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Drills;
 using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Running;
@@ -18,7 +17,7 @@ internal static class MigrationCommands
 {
     /// <summary>Adds the commands to each topology that has a migration, and returns the sources of the migrations.</summary>
     public static IResource[] Add(
-        IDistributedApplicationBuilder application, RunningTopologies topologies, Gateway gateway, DrillSlots drills)
+        IDistributedApplicationBuilder application, RunningTopologies topologies, Gateway gateway)
     {
         var sources = new List<IResource>();
         foreach (var target in topologies.All)
@@ -31,7 +30,7 @@ internal static class MigrationCommands
                 target.Plan.PartnerTls = sourcePlan?.Tls;
                 sourcePlan?.PartnerTls = target.Plan.Tls;
 
-                declared.Migration = new HostedMigration(source, sourcePlan, target, gateway, drills);
+                declared.Migration = new HostedMigration(source, sourcePlan, target, gateway);
                 Add(application.CreateResourceBuilder(target.Resource), declared.Migration, source.Name, target.Name);
                 sources.Add(source);
             }

@@ -41,7 +41,7 @@ internal sealed class TopologyPreparation(
             DrillCommands.Add(builder, drills.Add(topology, builder.AppHostDirectory));
         }
 
-        var migrationSources = MigrationCommands.Add(builder, topologies, gateway, drills);
+        var migrationSources = MigrationCommands.Add(builder, topologies, gateway);
         ToolConnections.Connect(services.Model, plans);
         AspireTools.Connect(services.Model, eventing, Array.FindAll(plans, plan => plan.Resource.Handle is not null));
 

@@ -21,6 +21,7 @@ internal sealed class RelayPipe(TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly Queue<Chunk> _queue = [];
+    private readonly List<Func<Span<byte>, bool>> _taps = [];
     private volatile LinkRule _rule = LinkRule.Open;
     private volatile Stream? _destination;
     private volatile int _queuedBytes;
@@ -43,14 +44,13 @@ internal sealed class RelayPipe(TimeProvider time)
         set => Change(() => _rule = _isStopped ? LinkRule.Held : value);
     }
 
-    /// <summary>
-    /// Gets or sets a callback that can read or change each chunk before it is forwarded. It returns false to reset the connection.
-    /// </summary>
-    public Func<Span<byte>, bool>? Inspect { get; set; }
-
     public int QueuedBytes => _queuedBytes;
 
     private TimeSpan Now => time.GetElapsedTime(0);
+
+    /// <summary>Adds a callback that can read or change each chunk, after the earlier taps. Call it before forwarding begins.</summary>
+    /// <param name="tap">The callback. It returns false to reset the connection.</param>
+    public void AddTap(Func<Span<byte>, bool> tap) => _taps.Add(tap);
 
     /// <summary>Reads from the sender until it closes or resets the connection.</summary>
     public async Task ReadAsync(Stream source, CancellationToken cancellationToken)
@@ -66,7 +66,7 @@ internal sealed class RelayPipe(TimeProvider time)
                 try
                 {
                     var bytes = buffer.AsMemory(0, await source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false));
-                    if (bytes.IsEmpty || Inspect?.Invoke(bytes.Span) == false)
+                    if (bytes.IsEmpty || !RunTaps(bytes.Span))
                     {
                         ending = bytes.IsEmpty ? Ending.Closed : Ending.Reset;
                         return;
@@ -132,6 +132,19 @@ internal sealed class RelayPipe(TimeProvider time)
     /// <summary>Waits until the queue is full, after which the pipe stops reading.</summary>
     public Task WaitUntilFullAsync(CancellationToken cancellationToken) =>
         WaitUntilAsync(() => _queuedBytes >= MaxQueuedBytes, cancellationToken);
+
+    private bool RunTaps(Span<byte> chunk)
+    {
+        foreach (var tap in _taps)
+        {
+            if (!tap(chunk))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     private (LinkRule Rule, Chunk? Next, Ending Ending) Peek()
     {

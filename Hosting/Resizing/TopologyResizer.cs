@@ -111,6 +111,7 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
         var run = new ResizeRun(plan, resize, controller, services);
         try
         {
+            using var lease = services.Leases.Hold(Operation.Resize, plan.Name);
             try
             {
                 await controller.WaitUntilFormedAsync(either.Token).ConfigureAwait(false);
@@ -130,6 +131,9 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
             finally
             {
                 await (IsShuttingDown ? Task.CompletedTask : FinishAsync(run)).ConfigureAwait(false);
+
+                // Release the lease before the result is reported, so that the caller can start a drill at once.
+                lease.Dispose();
             }
 
             firstAttempt.TrySetResult(ResizeText.DescribeResult(resize, plan, run.Warnings));

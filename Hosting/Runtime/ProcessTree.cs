@@ -14,21 +14,26 @@ internal static partial class ProcessTree
     private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns the IDs of the processes that can be inspected, keyed by the ID of their parent.</summary>
+    /// <remarks>On Unix, the leader of a process group counts as a parent too, because an orphan gets a new parent.</remarks>
     public static ILookup<string, string> ListChildren() =>
         (OperatingSystem.IsWindows() ? ListOnWindows() : Platform.HasSocketDiagnostics ? ListOnLinux() : ListWithPs())
-            .Where(pair => pair.Length == 2).ToLookup(pair => pair[1], pair => pair[0], StringComparer.Ordinal);
+            .SelectMany(ids => ids.Distinct().Skip(1), (ids, parent) => (Id: ids[0], Parent: parent))
+            .ToLookup(pair => pair.Parent, pair => pair.Id, StringComparer.Ordinal);
 
-    private static IEnumerable<string[]> ListWithPs() => ProcessRunner.Run(ListTimeout, "ps", "-A", "-o", "pid=", "-o", "ppid=").Output
-        .Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    private static IEnumerable<string[]> ListWithPs() =>
+        ProcessRunner.Run(ListTimeout, "ps", "-A", "-o", "pid=", "-o", "ppid=", "-o", "pgid=").Output
+            .Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     private static IEnumerable<string[]> ListOnLinux() => Directory.EnumerateDirectories("/proc").Select(Path.GetFileName)
         .Where(name => char.IsAsciiDigit(name![0])).Select(string[] (id) =>
         {
             try
             {
-                // The line is "id (name) state parent ...", and the name can contain anything.
+                // The line is "id (name) state parent group ...", and the name can contain anything.
                 var status = File.ReadAllText($"/proc/{id}/stat");
-                return status[(status.LastIndexOf(')') + 1)..].Split(' ', 4) is [_, _, var parent, _] ? [id!, parent] : [];
+                return status[(status.LastIndexOf(')') + 1)..].Split(' ', 5) is [_, _, var parent, var group, _] 
+                    ? [id!, parent, group]
+                    : [];
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {

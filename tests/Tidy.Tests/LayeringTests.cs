@@ -37,8 +37,9 @@ public sealed class LayeringTests
     [
         ("Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "the RESP codec must be pure, with no I/O, clock, threads or randomness"),
-        ("Hosting/Drills/Judging/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
-            "a drill's verdict must depend only on the recorded samples"),
+        .. from folder in new[] { "Timeline", "Baselines", "Checks", "Judging" }
+           let forbidden = new[] { "System.Net", "Socket", "TimeProvider", "DrillClock", "Task", "Thread", "Random", "ILogger", "File." }
+           select ($"Hosting/Drills/{folder}/", forbidden, "a drill's verdict must depend only on its timeline"),
         ("Testing/Exploring/Search/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "the explorer's search must depend only on the recorded steps"),
         ("RedisLib/Slots/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],

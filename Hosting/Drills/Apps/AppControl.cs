@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 
 /// <summary>Follows the states and logs of the apps in a drill, and restarts the apps through Aspire's own commands.</summary>
-internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices services)
+internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices services, DrillClock clock)
 {
     /// <summary>The time that the apps have to stop. The orchestrator kills a process that ignores the request for ten seconds.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
@@ -15,9 +16,20 @@ internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices
     /// <summary>The time for which an app may wait for other resources before its waits are skipped. Satisfied waits end at once.</summary>
     private static readonly TimeSpan WaitGrace = TimeSpan.FromSeconds(2);
 
+    /// <summary>
+    /// The time for the orchestrator to remove a stopped app's endpoints, which it doesn't report. It caches them by the app's name, so a
+    /// start that overtakes the removal can leave the app unreachable.
+    /// </summary>
+    private static readonly TimeSpan EndpointCleanupTime = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<DrilledApp, Task> _starts = [];
+
+    public OrphanReaper Reaper { get; } = new(apps, clock);
+
+    /// <summary>Gets the time at which all apps were last started together.</summary>
+    public double StartTime { get; private set; }
 
     /// <summary>Follows the apps until the token is canceled. Returns when the state of every replica is known.</summary>
     public async Task FollowAsync(CancellationToken stopping)
@@ -31,15 +43,18 @@ internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices
         }
     }
 
-    /// <summary>Stops the apps that use Redis, and waits until they have exited.</summary>
+    /// <summary>Stops the managed apps, and waits until they have exited.</summary>
     /// <exception cref="DistributedApplicationException">An app didn't stop.</exception>
-    public Task StopAsync(IEnumerable<DrilledApp> selected, CancellationToken cancellationToken) =>
-        Task.WhenAll(selected.Where(app => app.UsesRedis).Select(async app =>
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(apps.Where(app => app.IsManaged).Select(async app =>
         {
             // A stop command would queue behind a start that is waiting for other resources, and could then undo a later start.
             var starting = _starts.GetValueOrDefault(app, Task.CompletedTask);
             await SkipWaitsAsync(app, starting, cancellationToken).ConfigureAwait(false);
             await WaitAsync(() => starting.IsCompleted, StartTimeout, cancellationToken).ConfigureAwait(false);
+            var ids = app.Instances.Values.Select(ResourceIds.Get).OfType<string>().ToList();
+            var hasCrashed = app.HasExited;
+            app.OnStopping();
             var stopping = app.IsStopped ? Task.CompletedTask : ExecuteAsync(app, KnownResourceCommands.StopCommand);
             if (!await WaitAsync(() => stopping.IsCompleted && app.IsStopped, StopTimeout, cancellationToken).ConfigureAwait(false))
             {
@@ -47,17 +62,25 @@ internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices
                     CultureInfo.InvariantCulture, $"{app.Name} didn't stop within {StopTimeout.TotalSeconds} s. Check its console log."));
             }
 
+            ids.ForEach(hasCrashed || app.Abandoned.Any() ? Reaper.Kill : Reaper.Forget);
             app.OnStopped();
+            if (app.Resource!.HasAnnotationOfType<EndpointAnnotation>())
+            {
+                await Task.Delay(EndpointCleanupTime, services.Time, CancellationToken.None).ConfigureAwait(false);
+            }
         }));
 
-    /// <summary>Starts the stopped apps that use Redis, without waiting until they're running.</summary>
-    /// <param name="selected">The apps.</param>
+    /// <summary>Starts the managed apps, without waiting until they're running.</summary>
     /// <param name="skipsWaits">Whether to start an app even if a resource that it waits for is unhealthy, as in production.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
-    public async Task StartAsync(IEnumerable<DrilledApp> selected, bool skipsWaits, CancellationToken cancellationToken)
+    public async Task StartAsync(bool skipsWaits, CancellationToken cancellationToken)
     {
+        // The other apps aren't restarted, but their work begins again too.
+        StartTime = clock.Now;
+        apps.ToList().ForEach(app => app.OnStarting(StartTime));
+
         // An app fails to start if a resource that it waits for is still stopped.
-        foreach (var level in selected.Where(app => app.UsesRedis).GroupBy(app => GetDepth(app.Resource!, [])).OrderBy(level => level.Key))
+        foreach (var level in apps.Where(app => app.IsManaged).GroupBy(app => GetDepth(app.Resource!, [])).OrderBy(level => level.Key))
         {
             await Task.WhenAll(level.Select(async app =>
             {
@@ -68,6 +91,27 @@ internal sealed class AppControl(IReadOnlyList<DrilledApp> apps, AppHostServices
                     await SkipWaitsAsync(app, starting, cancellationToken).ConfigureAwait(false);
                 }
             })).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Starts the replicas of an app that have exited, as a supervisor would. The other replicas keep running.</summary>
+    public void RestartExited(DrilledApp app)
+    {
+        var shutdown = services.Lifetime.ApplicationStopping;
+        if (app.TakeExited() is [_, ..] exited)
+        {
+            app.OnStarting(clock.Now);
+            _starts[app] = Task.WhenAll(exited.Select(RestartAsync).Append(_starts.GetValueOrDefault(app, Task.CompletedTask)));
+        }
+
+        async Task RestartAsync(string replica)
+        {
+            // A second start command skips the waits for other resources.
+            Task StartOnceAsync() => services.Commands.ExecuteCommandAsync(replica, KnownResourceCommands.StartCommand, shutdown);
+            var starting = StartOnceAsync();
+            var isDone = await WaitAsync(() => starting.IsCompleted, WaitGrace, shutdown).ConfigureAwait(false);
+            var isWaiting = !isDone && app.Instances[replica].State?.Text == KnownResourceStates.Waiting;
+            await Task.WhenAll(starting, isWaiting ? StartOnceAsync() : starting).ConfigureAwait(false);
         }
     }
 

@@ -1,6 +1,6 @@
 using Aspire.Hosting.Redis;
-using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Requests;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Lifecycle;
 using RedisTopologies.Hosting.Running;
 
@@ -9,6 +9,9 @@ namespace RedisTopologies.Hosting.Drills.Apps;
 /// <summary>Finds the apps of a drill: the running resources that reference the topology, and those that receive its requests.</summary>
 internal static class AppFinder
 {
+    /// <summary>The timeout of a traffic callback, as <see cref="DrillOptions.Traffic"/> documents it.</summary>
+    private static readonly TimeSpan CallbackTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns the apps, each with its requests.</summary>
     /// <exception cref="DistributedApplicationException">There is no app, or the options name something that doesn't exist.</exception>
     public static async Task<IReadOnlyList<DrilledApp>> FindAsync(
@@ -28,22 +31,30 @@ internal static class AppFinder
         IResource[] visible = [.. references.Keys.Where(resource => services.GetState(resource.Name) is not { IsHidden: true })];
         var requests = new RequestPlan([.. visible.Union(users)], users, appHostDirectory).Resolve(options.Requests);
         var apps = users.Union(requests.Select(group => group.Key))
-            .Select(resource => new DrilledApp(resource, users.Contains(resource)) { References = references[resource] }).ToList();
+            .Select(resource => new DrilledApp(resource, users.Contains(resource))
+            {
+                References = references[resource],
+                Health = HealthProbe.Create(resource, services.HealthChecks),
+            }).ToList();
         foreach (var app in apps)
         {
             var origin = RequestPlan.GetOrigin(app.Resource!);
             app.Requests.AddRange(requests[app.Resource!].GroupBy(request => request.Label, StringComparer.Ordinal).SelectMany(same =>
                 same.Select((request, index) => new RequestLoop(
                     index == 0 ? request.Label : $"{request.Label} ({index + 1})",
-                    token => RequestLoop.SendAsync(request.CreateMessage(origin!, services.Time), token)))));
+                    token => RequestLoop.SendAsync(request.CreateMessage(origin!, services.Time), token))
+                {
+                    IsSafe = request.Method is "GET" or "HEAD",
+                })));
         }
 
         if (options.Traffic is { } traffic)
         {
-            var calls = new RequestLoop("The traffic callback", token => CallAsync(traffic, token));
-            apps.Add(new DrilledApp(resource: null, usesRedis: false) { Requests = { calls } });
+            var calls = new RequestLoop("The traffic callback", token => CallAsync(traffic, token)) { Timeout = CallbackTimeout };
+            apps.Add(new(resource: null, usesRedis: false) { Requests = { calls }, References = apps.Select(app => app.Name).ToHashSet() });
         }
 
+        ValidateBudgets(options, apps);
         var names = services.Model.Resources.Select(resource => resource.Name).Append(DrilledApp.CallbackName);
         return options.Accepted.Select(one => one.Resource).Except(names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown
                 ? throw new DistributedApplicationException($"A finding of '{unknown}' is accepted, but there is no such resource.")
@@ -59,6 +70,23 @@ internal static class AppFinder
             .Where(resource => resource.Annotations.OfType<ResourceRelationshipAnnotation>()
                 .Any(relationship => relationship.Type == "Reference" && relationship.Resource.Name == topology.Name))
             .Select(resource => resource.Name);
+
+    /// <summary>Throws if a budget applies to no request, because it would always be met.</summary>
+    private static void ValidateBudgets(DrillOptions options, List<DrilledApp> apps)
+    {
+        string[] requests = [.. apps.SelectMany(app => app.Requests, (app, request) => $"{app.Name}:{request.Label}")];
+        if (requests.Length == 0 && (options.MaxErrors is not null || options.MaxLatency is not null || options.Budgets.Count > 0))
+        {
+            throw new DistributedApplicationException(
+                "A budget applies to requests, but the drill has none. List one, such as '--requests /products'.");
+        }
+
+        if (options.Budgets.Keys.Except(requests, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
+        {
+            throw new DistributedApplicationException(
+                $"'{unknown}' has a budget, but the drill doesn't send it. Its requests are {string.Join(", ", requests)}.");
+        }
+    }
 
     private static async Task<string> CallAsync(Func<CancellationToken, Task> traffic, CancellationToken cancellationToken)
     {

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Runtime;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 
@@ -21,9 +23,17 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     /// <summary>The number of characters at the start of a log line that are searched.</summary>
     private const int MaxLineLength = 500;
 
+    /// <summary>The seconds after which a health check that's still running counts as failed. It's below the settle time.</summary>
+    private const double MaxHealthCheckTime = 4;
+
     private readonly ConcurrentDictionary<string, CustomResourceSnapshot> _instances = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _loggedErrors = new(StringComparer.Ordinal);
-    private HashSet<(string Id, DateTime? Created, DateTime? Started)> _stopped = [];
+    private readonly ConcurrentDictionary<(string Id, DateTime? Created, DateTime? Started), bool> _stopped = [];
+    private readonly HashSet<(string Id, DateTime? Created, DateTime? Started)> _recordedExits = [];
+    private readonly ConcurrentQueue<double> _starts = [];
+    private IReadOnlyList<ClientLibrary>? _profiledClients;
+    private volatile bool _isStopping;
+    private double _probesHealthUntil;
 
     public string Name => resource?.Name ?? CallbackName;
 
@@ -31,12 +41,26 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     public bool UsesRedis => usesRedis;
 
-    /// <summary>Gets the names of the resources that the app refers to.</summary>
+    /// <summary>Gets or sets a value indicating whether the drill restarts the app. That's true if it uses Redis or has failed.</summary>
+    public bool IsManaged { get => usesRedis || (resource is not null && (field |= HasExited)); set; }
+
+    /// <summary>Gets the names of the resources that the app refers to. A traffic callback may call any app.</summary>
     public IReadOnlySet<string> References { get; init; } = new HashSet<string>(StringComparer.Ordinal);
 
     public AppTraffic Traffic { get; } = new();
 
-    public IReadOnlyList<ClientLibrary> Clients => Traffic.Clients;
+    public AppTimeline Timeline => field ??= new(Name)
+    {
+        UsesRedis = usesRedis,
+        Dependencies = [.. References],
+        Requests = Requests.ToDictionary(request => request.Label, _ => new List<RequestResult>()),
+    };
+
+    /// <summary>Gets the loop that runs the app's health checks, or null if it has none.</summary>
+    public RequestLoop? Health { get; init; }
+
+    /// <summary>Gets or sets the latest levels of the queues that the app consumes.</summary>
+    public IReadOnlyList<QueueLevel> Queues { get; set; } = [];
 
     public List<RequestLoop> Requests { get; } = [];
 
@@ -45,18 +69,27 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     public bool IsRunning => _instances.All(one => NodeStates.IsRunning(one.Value.State?.Text) && !WasStopped(one));
 
+    /// <summary>Gets a value indicating whether a replica may be running although Aspire hasn't reported its ID yet.</summary>
+    public bool IsStarting => !_isStopping && _instances.Any(one => WasStopped(one) || (NodeStates.IsRunning(one.Value.State?.Text)
+        ? ResourceIds.Get(one.Value) is null
+        : !KnownResourceStates.TerminalStates.Contains(one.Value.State?.Text)));
+
     public bool IsWaiting => _instances.Values.Any(snapshot => snapshot.State?.Text == KnownResourceStates.Waiting);
 
-    public bool IsStopped => _instances.Values.Select(snapshot => snapshot.State?.Text)
+    public bool IsStopped => _instances.Values.Except(Abandoned).Select(snapshot => snapshot.State?.Text)
         .All(state => state == KnownResourceStates.NotStarted || KnownResourceStates.TerminalStates.Contains(state));
 
-    public bool HasExited => Exited is not null;
+    /// <summary>Gets the processes that took so long to shut down that the orchestrator no longer tracks them.</summary>
+    public IEnumerable<CustomResourceSnapshot> Abandoned =>
+        _instances.Values.Where(snapshot => snapshot.State?.Text == "Unknown" && !resource!.IsContainer());
+
+    public bool HasExited => Exited.Any();
 
     /// <summary>Gets a value indicating whether a replica has exited or has failed to start.</summary>
     public bool HasEnded => HasExited || _instances.Values.Any(snapshot => snapshot.State?.Text == KnownResourceStates.FailedToStart);
 
-    private CustomResourceSnapshot? Exited => _instances.Where(one => !WasStopped(one)).Select(one => one.Value).FirstOrDefault(snapshot =>
-        snapshot.State?.Text == KnownResourceStates.Exited || snapshot.State?.Text == KnownResourceStates.Finished);
+    private IEnumerable<KeyValuePair<string, CustomResourceSnapshot>> Exited => _instances.Where(one => !_isStopping && !WasStopped(one)
+        && (one.Value.State?.Text == KnownResourceStates.Exited || one.Value.State?.Text == KnownResourceStates.Finished));
 
     /// <summary>Matches exception types and error codes. Nothing else is taken from a log, because it can contain data.</summary>
     [GeneratedRegex(
@@ -64,13 +97,33 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex ErrorName { get; }
 
-    /// <summary>Determines whether this app may call another one. A traffic callback may call any.</summary>
-    public bool DependsOn(DrilledApp other) => other != this && (resource is null || References.Contains(other.Name));
+    /// <summary>Determines whether this app may call another one.</summary>
+    public bool DependsOn(DrilledApp other) => other != this && References.Contains(other.Name);
 
     public void OnChanged(ResourceEvent change) => _instances[change.ResourceId] = change.Snapshot;
 
+    public void OnStopping() => _isStopping = true;
+
     /// <summary>Records that the drill has stopped the current replicas, so that their exits aren't findings.</summary>
-    public void OnStopped() => _stopped = [.. _instances.Select(Identify)];
+    public void OnStopped()
+    {
+        _instances.Select(Identify).ToList().ForEach(instance => _stopped[instance] = true);
+        _isStopping = false;
+        Traffic.ForgetQueues();
+    }
+
+    public void OnStarting(double now) => _starts.Enqueue(now);
+
+    /// <summary>Returns the IDs of the replicas whose exits have been recorded, so that the caller can restart them.</summary>
+    public string[] TakeExited() =>
+        [.. Exited.Select(Identify).Where(one => _recordedExits.Contains(one) && _stopped.TryAdd(one, value: true)).Select(one => one.Id)];
+
+    /// <summary>Runs the health checks every second until a point in time, and afterward until they pass.</summary>
+    public void ProbeHealthUntil(double time)
+    {
+        _probesHealthUntil = time;
+        Health?.IsPaused = false;
+    }
 
     public void OnLogged(string line)
     {
@@ -84,19 +137,45 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         }
     }
 
-    /// <summary>Returns the app's state, and its requests and logged errors since the previous call.</summary>
-    public AppSample TakeSample(TimeSpan now)
+    /// <summary>Adds the app's latest requests, starts, and exits to its timeline, and returns its state.</summary>
+    public AppSample TakeSample(double now, DrillClock clock)
     {
-        var exited = Exited;
+        Requests.ForEach(request => request.CopyTo(Timeline.Requests[request.Label], clock));
+        while (_starts.TryDequeue(out var start))
+        {
+            Timeline.Starts.Add(start);
+        }
+
+        Timeline.Exits.AddRange(Exited.Where(one => _recordedExits.Add(Identify(one)))
+            .Select(one => new AppExit(now, one.Value.ExitCode, _instances.Keys.Count(id => string.CompareOrdinal(id, one.Key) < 0))));
+        if (_profiledClients != Traffic.Clients)
+        {
+            Timeline.Profile = AppProfiler.Describe(resource, _profiledClients = Traffic.Clients);
+        }
+
         return new(now)
         {
-            Requests = [.. Requests.SelectMany(request => request.Take(now))],
             LoggedErrors = [.. _loggedErrors.Keys.Where(error => _loggedErrors.TryRemove(error, out _))],
-            IsRunning = IsRunning,
-            IsUnhealthy = _instances.Values.Any(snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy),
-            HasExited = exited is not null,
-            ExitCode = exited?.ExitCode,
+            Queues = Queues,
+            IsDown = !IsRunning,
+            IsUnhealthy = UpdateHealth(now, clock),
         };
+    }
+
+    /// <summary>Returns whether the app is unhealthy. The checks pause while they pass, so that they don't count as its work.</summary>
+    private bool UpdateHealth(double now, DrillClock clock)
+    {
+        var isReported = _instances.Values.Any(snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);
+        if (Health is null)
+        {
+            return isReported;
+        }
+
+        Health.CopyTo(Timeline.HealthChecks, clock);
+        var isHealthy = Timeline.HealthChecks
+            .FindLast(check => check.Status is not null || check.Duration > MaxHealthCheckTime) is { IsSuccess: true };
+        Health.IsPaused = now > _probesHealthUntil && isHealthy && !isReported && Timeline.HealthChecks[^1].Status is not null;
+        return !isHealthy;
     }
 
     /// <summary>
@@ -108,5 +187,5 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     /// <summary>
     /// Determines whether a state describes a replica that the drill has stopped. Aspire can report one after its restart.
     /// </summary>
-    private bool WasStopped(KeyValuePair<string, CustomResourceSnapshot> instance) => _stopped.Contains(Identify(instance));
+    private bool WasStopped(KeyValuePair<string, CustomResourceSnapshot> instance) => _stopped.ContainsKey(Identify(instance));
 }

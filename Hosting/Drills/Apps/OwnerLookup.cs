@@ -20,21 +20,23 @@ internal sealed class OwnerLookup(IReadOnlyList<DrilledApp> apps, ProcessLookup 
     /// <summary>The timeout for <c>docker inspect</c>, which normally takes a fraction of a second.</summary>
     private static readonly TimeSpan InspectTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly SharedListing<ILookup<string, string>> _children = new(_ => ProcessTree.ListChildren());
     private readonly SharedListing<ILookup<string, string>> _containers = new(ListAddresses);
 
-    /// <summary>Returns the traffic of the app that opened a connection, or null if it's none of the apps.</summary>
-    public async Task<AppTraffic?> FindAsync(RelayConnection connection)
+    /// <summary>Gets the listing of child processes. Concurrent drills share it.</summary>
+    public static SharedListing<ILookup<string, string>> Children { get; } = new(_ => ProcessTree.ListChildren());
+
+    /// <summary>Returns the app and the process that opened a connection, or null if it's none of the apps.</summary>
+    public async Task<ClientOwner?> FindAsync(RelayConnection connection)
     {
         try
         {
             for (var start = time.GetTimestamp(); ; await Task.Delay(RetryInterval, time).ConfigureAwait(false))
             {
-                var isAnyStarting = apps.Any(app => app.Instances.Values.Any(IsStarting));
+                var isAnyStarting = apps.Any(app => app.IsStarting);
                 var owner = await FindRunningAsync(connection).ConfigureAwait(false);
                 if (owner is not null || !isAnyStarting || time.GetElapsedTime(start) > StartTimeout)
                 {
-                    return owner?.Traffic;
+                    return owner;
                 }
             }
         }
@@ -44,9 +46,8 @@ internal sealed class OwnerLookup(IReadOnlyList<DrilledApp> apps, ProcessLookup 
         }
     }
 
-    private static bool IsStarting(CustomResourceSnapshot snapshot) =>
-        snapshot.State?.Text is null || snapshot.State.Text == KnownResourceStates.Starting
-        || (snapshot.State.Text == KnownResourceStates.Running && ResourceIds.Get(snapshot) is null);
+    private static ClientOwner CreateOwner(DrilledApp app, string id) =>
+        new(app.Traffic, int.TryParse(id, provider: null, out var process) ? process : StringComparer.Ordinal.GetHashCode(id));
 
     /// <summary>Returns the IDs of containers, keyed by their IP addresses.</summary>
     private static ILookup<string, string> ListAddresses(string[] containers)
@@ -67,22 +68,23 @@ internal sealed class OwnerLookup(IReadOnlyList<DrilledApp> apps, ProcessLookup 
         where id is not null && !KnownResourceStates.TerminalStates.Contains(snapshot.State?.Text)
         select (id, app)).DistinctBy(one => one.id).ToDictionary(StringComparer.Ordinal);
 
-    private async Task<DrilledApp?> FindRunningAsync(RelayConnection connection)
+    private async Task<ClientOwner?> FindRunningAsync(RelayConnection connection)
     {
         var address = connection.ContainerAddress ?? connection.Remote.Address;
         return (connection.ContainerAddress is null ? await FindProcessAsync(connection).ConfigureAwait(false) : null)
             ?? (IPAddress.IsLoopback(address) ? null : await FindContainerAsync(address).ConfigureAwait(false));
     }
 
-    private async Task<DrilledApp?> FindContainerAsync(IPAddress address) => GetIds(areContainers: true) is { Count: > 0 } ids
-        ? (await _containers.GetAsync(ids.Keys).ConfigureAwait(false))[$"{address}"].Select(ids.GetValueOrDefault).FirstOrDefault()
+    private async Task<ClientOwner?> FindContainerAsync(IPAddress address) => GetIds(areContainers: true) is { Count: > 0 } ids
+        ? (await _containers.GetAsync(ids.Keys).ConfigureAwait(false))[$"{address}"].Where(ids.ContainsKey)
+            .Select(id => CreateOwner(ids[id], id)).FirstOrDefault()
         : null;
 
-    private async Task<DrilledApp?> FindProcessAsync(RelayConnection connection)
+    private async Task<ClientOwner?> FindProcessAsync(RelayConnection connection)
     {
         // Aspire reports the process that it started, such as 'dotnet run' or npm, and the app is a descendant.
         var ids = GetIds(areContainers: false);
-        var children = await _children.GetAsync([]).ConfigureAwait(false);
+        var children = await Children.GetAsync([]).ConfigureAwait(false);
         for (var parents = new Queue<string>(ids.Keys); parents.TryDequeue(out var parent);)
         {
             children[parent].Where(child => ids.TryAdd(child, ids[parent])).ToList().ForEach(parents.Enqueue);
@@ -91,11 +93,13 @@ internal sealed class OwnerLookup(IReadOnlyList<DrilledApp> apps, ProcessLookup 
         Task<string?> FindOwnerAsync(string[] candidates) => processes.FindOwnerAsync(candidates, connection.Remote, connection.Local);
         if (await FindOwnerAsync([.. ids.Keys]).ConfigureAwait(false) is { } owner)
         {
-            return ids[owner];
+            return CreateOwner(ids[owner], owner);
         }
 
         // A traffic callback runs in this process.
         var callback = apps.FirstOrDefault(app => app.Resource is null);
-        return callback is null || await FindOwnerAsync([$"{Environment.ProcessId}"]).ConfigureAwait(false) is null ? null : callback;
+        return callback is null || await FindOwnerAsync([$"{Environment.ProcessId}"]).ConfigureAwait(false) is null
+            ? null
+            : new(callback.Traffic, Environment.ProcessId);
     }
 }

@@ -1,43 +1,71 @@
+using RedisTopologies.Hosting.Drills.Causes;
+using RedisTopologies.Hosting.Drills.Checks;
+using RedisTopologies.Hosting.Drills.Timeline;
+
 namespace RedisTopologies.Hosting.Drills.Judging;
 
-/// <summary>Specifies how an app differs from its baseline.</summary>
-internal enum ProblemKind
+/// <summary>Holds failures that have one cause.</summary>
+internal sealed record Problem(DrillCause Cause, IReadOnlyList<CheckResult> Failures)
 {
-    Exit,
-    NotRunning,
-    Request,
-    Error,
-    Unhealthy,
-    SilentConnection,
-    ReplicaConnection,
-    Subscription,
-    Stopped,
+    public bool IsExit => Failures[0].Role == FailureRole.Exit;
+
+    public bool IsCertain => Failures.Any(failure => failure.Needs == Confirmation.None);
 }
 
-/// <summary>Describes one way in which an app differs from its baseline.</summary>
-/// <param name="Kind">The kind of difference.</param>
-/// <param name="Subject">The signal, request or error code that differs.</param>
-/// <param name="Text">A sentence that describes the difference.</param>
-/// <param name="IsCertain">
-/// Whether the difference is a failure in itself. Otherwise, it may be the app's normal behavior, such as a job that has finished.
-/// </param>
-internal sealed record Problem(ProblemKind Kind, string Subject, string Text, bool IsCertain)
+/// <summary>Holds the results of all checks for one app, at one point in a phase.</summary>
+internal sealed class Assessment
 {
-    /// <summary>Gets a value indicating whether this is a request that got no response at all.</summary>
-    public bool IsUnanswered { get; init; }
-}
+    public Assessment(Trial trial)
+    {
+        // An app that is down fails every other check too.
+        var isDown = trial.Last.IsDown || trial.Recent.Samples.Length == 0;
+        Results = [.. isDown ? ExitCheck.Run(trial) : CheckList.All.SelectMany(check => check(trial))];
 
-/// <summary>Holds the judge's view of an app at one point in a scenario.</summary>
-/// <param name="Recovery">The time from the end of the fault to the recovery, or null if the app hasn't recovered.</param>
-/// <param name="Problems">The lasting differences from the baseline. There may be none while the app is settling.</param>
-internal sealed record Assessment(TimeSpan? Recovery, IReadOnlyList<Problem> Problems)
-{
-    /// <summary>Gets the exception types and error codes that the app has logged since the fault began, but not before.</summary>
-    public IReadOnlyList<string> LoggedErrors { get; init; } = [];
+        // Assessments are kept, so this one doesn't hold on to the indexes that the checks have built.
+        Trial = new(trial.Timeline, trial.App, trial.Baseline, trial.Phase, trial.Now);
+        CheckResult[] current = [.. Results.Where(result => result.Role != FailureRole.Exit)];
+        Failures = Array.FindAll(current, result => result.Status == CheckStatus.Fail);
+        Doubts = Array.FindAll(current, result => result.Status == CheckStatus.Unknown);
+        var since = current.Max(result => result.Since);
+        RecoveredAt = Failures.Count + Doubts.Count == 0 && trial.Now - since >= trial.Timeline.SettleTime ? since : null;
+    }
 
-    public bool HasExited => Has(ProblemKind.Exit);
+    public Trial Trial { get; }
 
-    public bool IsCertain => Problems.Any(problem => problem.IsCertain);
+    public IReadOnlyList<CheckResult> Results { get; }
 
-    public bool Has(ProblemKind kind) => Problems.Any(problem => problem.Kind == kind);
+    /// <summary>Gets the failures that persist, which don't include an exit.</summary>
+    public IReadOnlyList<CheckResult> Failures { get; }
+
+    public IReadOnlyList<CheckResult> Doubts { get; }
+
+    /// <summary>Gets the time at which the app recovered, or null if it hasn't behaved normally for long enough.</summary>
+    public double? RecoveredAt { get; }
+
+    public bool HasRecovered => RecoveredAt is not null;
+
+    /// <summary>Gets a value indicating whether the app has neither recovered nor failed.</summary>
+    public bool IsUndecided => !HasRecovered && Failures.Count == 0;
+
+    /// <summary>Gets the failures, including any exit, grouped by cause.</summary>
+    public IReadOnlyList<Problem> Problems => field ??= [.. GroupByCause()];
+
+    public bool Fails(string subject) => Results.Any(result => result.Status == CheckStatus.Fail && result.Subject == subject);
+
+    private IEnumerable<Problem> GroupByCause()
+    {
+        var unknown = Trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+            ? KnownCauses.GivesUpAtStartup(Trial.App.Profile, isSubscriptionLost: false)
+            : KnownCauses.Unknown(Trial.App.Profile, Trial.Phase.Scenario ?? string.Empty);
+        var main = Failures.FirstOrDefault(failure => failure is { Role: FailureRole.RootCause, Cause: not null })
+            ?? Failures.FirstOrDefault(failure => failure.Role == FailureRole.Symptom);
+
+        // One symptom doesn't explain failing requests or health checks, so accepting it mustn't accept those too.
+        DrillCause? GetCause(CheckResult failure) => failure.Role != FailureRole.Symptom ? failure.Cause ?? main?.Cause
+            : main!.Role == FailureRole.Symptom && failure.Needs == Confirmation.None ? failure.Cause
+            : main.Cause;
+        return Results.Where(result => result.Status == CheckStatus.Fail).OrderBy(result => result.Role == FailureRole.Exit)
+            .GroupBy(failure => GetCause(failure) ?? unknown)
+            .Select(same => new Problem(same.Key, [.. same]));
+    }
 }

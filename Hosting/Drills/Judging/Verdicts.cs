@@ -1,143 +1,186 @@
+using RedisTopologies.Hosting.Drills.Checks;
+using RedisTopologies.Hosting.Drills.Timeline;
+
 namespace RedisTopologies.Hosting.Drills.Judging;
 
-/// <summary>Holds what is known about one app at the end of a scenario.</summary>
-internal sealed record JudgedApp(string Name, Baseline Baseline, Assessment Assessment)
+/// <summary>Combines all trials of a scenario into one verdict for an app. No trial's evidence is dropped.</summary>
+internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline app)
 {
-    /// <summary>Gets a value indicating whether the app references Redis. If not, it only receives the drill's requests.</summary>
-    public bool UsesRedis { get; init; } = true;
-
-    /// <summary>Gets a value indicating whether the fault was over before the app tried to use Redis.</summary>
-    public bool HasMissedFault { get; init; }
-
-    /// <summary>Gets a value indicating whether the app has sent a write at any time in the drill.</summary>
-    public bool HasWritten { get; init; }
-
-    public IReadOnlyList<ClientLibrary> Clients { get; init; } = [];
-
-    /// <summary>Gets the names of the other apps that this app calls.</summary>
-    public IReadOnlyList<string> Dependencies { get; init; } = [];
-
-    /// <summary>
-    /// Gets a value indicating whether a problem is in the app's own process or connections, so no other app can be its cause.
-    /// </summary>
-    public bool HasOwnProblem => Assessment.Problems.Any(problem =>
-        problem.Kind is ProblemKind.Exit or ProblemKind.Error or ProblemKind.SilentConnection or ProblemKind.ReplicaConnection);
-}
-
-/// <summary>Holds a result and, if it's a finding, its cause.</summary>
-internal sealed record Verdict(DrillResult Result, DrillCause? Cause = null);
-
-/// <summary>Turns the assessments of all apps in one scenario into results.</summary>
-/// <param name="scenario">The scenario.</param>
-/// <param name="waited">The time from the end of the fault to the assessments.</param>
-/// <param name="apps">The apps.</param>
-internal sealed class Verdicts(DrillScenario scenario, TimeSpan waited, IReadOnlyList<JudgedApp> apps)
-{
-    /// <summary>The maximum number of problems that a result lists.</summary>
-    private const int MaxProblems = 5;
+    /// <summary>The maximum number of failures that a finding lists.</summary>
+    private const int MaxFailures = 5;
 
     private const int MaxLoggedErrors = 4;
 
-    public DrillScenario Scenario => scenario;
+    private readonly Corroboration _corroboration = new(judge, app);
 
-    public static Verdict Inconclusive(string app, DrillScenario scenario, params IReadOnlyList<string> evidence) =>
-        new(new(app, scenario.Name, DrillOutcome.Inconclusive) { Evidence = evidence });
+    /// <summary>Returns the findings that an app will have unless it still recovers.</summary>
+    public static Verdict GetProvisional(Assessment assessment) => WithFindings(
+        Verdict.Create(assessment.Trial.App, assessment.Trial.Phase.Scenario!, DrillOutcome.Running),
+        [.. assessment.Problems.Select(problem => new Finding(
+            problem.Cause, problem.IsExit ? "exited" : "hasn't recovered yet (provisional)", GetEvidence(assessment, problem.Failures)))]);
 
-    /// <summary>Returns the finding that an app will have unless it still recovers.</summary>
-    public static Verdict Provisional(DrillScenario scenario, TimeSpan waited, JudgedApp app)
+    /// <summary>Returns the verdict for a scenario.</summary>
+    /// <param name="scenario">The name of the scenario.</param>
+    /// <param name="isFinal">Whether the drill has ended. Until then, a problem that awaits confirmation is provisional.</param>
+    public Verdict Get(string scenario, bool isFinal)
     {
-        var finding = Find(scenario, waited, app);
-        return finding with { Result = finding.Result with { Outcome = DrillOutcome.Running } };
+        Assessment[] tries = [.. judge.GetTrials(app).Where(one => one.Trial.Phase.Scenario == scenario)];
+        if (tries.Length > 0)
+        {
+            return Accept(Decide(scenario, tries, isFinal));
+        }
+
+        var trial = judge.Timeline.FindTrial(scenario);
+        return trial?.Error is { } error ? Accept(Verdict.Create(app, scenario, DrillOutcome.Inconclusive, error))
+            : isFinal ? Verdict.Create(app, scenario, DrillOutcome.Inconclusive, "The drill ended early.")
+            : Verdict.Create(app, scenario, trial is null ? DrillOutcome.Pending : DrillOutcome.Running);
     }
 
-    /// <summary>Determines whether an app's problems could also be its normal behavior, or an effect of its restart.</summary>
-    public bool NeedsConfirmation(string name) => apps.First(app => app.Name == name) is { Assessment: { Problems.Count: > 0 } found } app
-        && (!found.IsCertain || (scenario == DrillScenario.DownAtStartup && found.Problems.Any(problem => problem.IsUnanswered)))
-        && GetObstacle(app) is null;
-
-    /// <summary>Returns the verdict for an app that doesn't need confirmation.</summary>
-    public Verdict Get(string name)
+    private static Verdict WithFindings(Verdict verdict, IReadOnlyList<Finding> findings) => verdict with
     {
-        var app = apps.First(one => one.Name == name);
-        return app.Assessment.Recovery is { } recovery ? Pass(app, recovery)
-            : GetObstacle(app) is { } obstacle ? Inconclusive(name, scenario, [obstacle, .. GetEvidence(app.Assessment)])
-            : Find(scenario, waited, app);
-    }
+        Causes = [.. findings.Select(finding => finding.Cause)],
+        Result = verdict.Result with
+        {
+            Cause = findings.Count > 0 ? findings[0].Cause.Id : null,
+            Findings = [.. findings.Select(finding => new DrillFinding(finding.Cause.Id, finding.State, finding.Evidence))],
+            Evidence = [.. findings.SelectMany(finding => finding.Evidence).Union(verdict.Result.Evidence)],
+        },
+    };
 
-    /// <summary>Determines whether anything that stopped in the scenario continues throughout a control run without a fault.</summary>
-    public bool IsSteady(string name, Baseline control) => control.IsRunning && apps.First(app => app.Name == name).Assessment.Problems
-        .Any(problem => problem.Kind == ProblemKind.Exit || control.Watched.Contains(problem.Subject));
-
-    /// <summary>Returns the verdict for an app whose work also stopped in a control run. It's judged by the rest of its work.</summary>
-    public Verdict GetIrregular(string name, Baseline control)
-    {
-        var app = apps.First(one => one.Name == name);
-        return control.IsRunning && !app.Assessment.Has(ProblemKind.Request)
-            ? Pass(app with { Baseline = control }, recovery: null)
-            : Inconclusive(name, scenario, ["This also happens without a fault:", .. GetEvidence(app.Assessment)]);
-    }
-
-    /// <summary>Returns the verdict for an app after the scenario has been repeated.</summary>
-    public Verdict GetRepeated(string name, Assessment repeated)
-    {
-        var app = apps.First(one => one.Name == name);
-        return repeated.Problems.IntersectBy(app.Assessment.Problems.Select(one => one.Subject), one => one.Subject).Any()
-            ? Find(scenario, waited, app with { Assessment = repeated })
-            : Inconclusive(name, scenario, ["This happened once, but not when the scenario was repeated:", .. GetEvidence(app.Assessment)]);
-    }
-
-    private static Verdict Find(DrillScenario scenario, TimeSpan waited, JudgedApp app)
-    {
-        var cause = KnownCauses.Find(scenario, app.Assessment, app.Clients);
-        var hasExited = app.Assessment.HasExited;
-        return new(
-            new(app.Name, scenario.Name, hasExited ? DrillOutcome.Exited : DrillOutcome.Failed)
-            {
-                Seconds = hasExited ? null : (int)waited.TotalSeconds,
-                Evidence = GetEvidence(app.Assessment),
-                Cause = cause.Id,
-            },
-            cause);
-    }
-
-    private static string[] GetEvidence(Assessment assessment) =>
+    private static string[] GetEvidence(Assessment assessment, IReadOnlyList<CheckResult> results) =>
     [
-        .. assessment.Problems.Take(MaxProblems).Select(problem => problem.Text),
-        .. assessment.Problems.Skip(MaxProblems).Take(1).Select(_ => $"Further differences: {assessment.Problems.Count - MaxProblems}."),
-        .. assessment.LoggedErrors.Chunk(MaxLoggedErrors).Take(1).Select(errors => $"It logged {string.Join(", ", errors)}."),
+        .. results.Take(MaxFailures).Select(result => result.Text),
+        .. results.Skip(MaxFailures).Take(1).Select(_ => $"Further differences: {results.Count - MaxFailures}."),
+        .. assessment.Trial.LoggedErrors.Chunk(MaxLoggedErrors).Take(1).Select(errors => $"It logged {string.Join(", ", errors)}."),
     ];
 
-    private Verdict Pass(JudgedApp app, TimeSpan? recovery)
-    {
-        var isWatched = app.Baseline.WatchesRedis
-            || (!app.UsesRedis && app.Baseline.Requests.Count > 0 && apps.Any(other => other.Baseline.WatchesRedis));
+    /// <summary>Merges the occurrences of each problem. A shorter second try can show fewer failures, and suggest another cause.</summary>
+    private static Occurrence[] Merge(Occurrence[] all) =>
+    [
+        .. from one in all
+           let subjects = one.Problem.Failures.Select(failure => failure.Subject)
+           let first = all.First(other => other.Problem.Failures.Any(failure => subjects.Contains(failure.Subject)))
+           group one by first.Problem.Cause.Id into same
+           let best = same.MinBy(one => one.Support)!
+           let added = same.SelectMany(one => one.Problem.Failures).Where(failure => !best.Assessment.Fails(failure.Subject))
+           orderby best.Problem.IsExit
+           select best with { Problem = best.Problem with { Failures = [.. best.Problem.Failures, .. added] } },
+    ];
 
-        // An app that reads keys probably writes them too, for example after a cache miss. One that only uses channels may not.
-        var needsWrites = (scenario == DrillScenario.DemotedPrimary || scenario == DrillScenario.FullMemory)
-            && (app.HasWritten || app.Baseline.Recurring.Keys.Any(signal => signal.Kind == SignalKind.Read));
-        return !isWatched
-                ? Inconclusive(app.Name, scenario, "There was nothing to watch: no Redis command or subscription recurred in the baseline.")
-            : app.HasMissedFault ? Inconclusive(app.Name, scenario, "It didn't try to connect while Redis was down.")
-            : needsWrites && !app.Baseline.WatchesWrites
-                ? Inconclusive(
-                    app.Name,
-                    scenario,
-                    "This scenario affects only writes, and no write recurred in the baseline.",
-                    "List a request that writes, increase the baseline, or accept this if the app only reads.")
-            : new(new(app.Name, scenario.Name, DrillOutcome.Passed) { Seconds = (int?)recovery?.TotalSeconds });
+    private Verdict Decide(string scenario, Assessment[] tries, bool isFinal)
+    {
+        var obstacles = tries.ToDictionary(one => one, one => Obstacles.FindForFailure(judge, one));
+        var problems = Merge(
+        [
+            .. from assessment in tries
+               from problem in assessment.Problems
+               where obstacles[assessment] is null || (problem.IsExit && assessment.Trial.Baseline.IsRunning)
+               select new Occurrence(assessment, problem, _corroboration.GetSupport(problem)),
+        ]);
+        var isUndecided = tries[^1].IsUndecided && obstacles[tries[^1]] is null;
+        var controlAge = problems.Where(one => one.Support == Support.NeedsControl)
+            .Max(one => _corroboration.GetControlAge(one.Problem)) ?? (isUndecided && !judge.GetControls(app).Any() ? 0 : null);
+        var needsRepetition = tries.Length == 1
+            && (isUndecided || problems.Any(one => one.Support != Support.Contradicted && !_corroboration.IsReproduced(one.Problem)));
+        var isOpen = !isFinal && (controlAge is not null || needsRepetition);
+
+        var (shown, impact) = tries.Select(one => (Try: one, Impact: Impacts.Measure(one)))
+            .MaxBy(one => (!one.Try.HasRecovered, one.Impact.Requests.Sum(request => request.Failed + request.Slow)));
+        var reported = Array.FindAll(problems, one => one.Support == Support.Confirmed || (isOpen && one.Support != Support.Contradicted));
+        List<Finding> findings = [.. reported.Select(one => Describe(one, tries))];
+        if (tries.Select(one => Budgets.Check(options, app, Impacts.Measure(one))).MaxBy(excess => excess.Length) is [_, ..] excesses)
+        {
+            findings.Add(new(Budgets.Exceeded, "exceeded its budget", excesses));
+        }
+
+        string[] doubts =
+        [
+            .. tries.SelectMany(one => GetDoubts(one, obstacles[one], isLast: one == tries[^1])),
+            .. problems.Except(reported).SelectMany(one => GetDoubts(one, tries)),
+            .. Budgets.FindUnverifiable(options, app, shown.Trial.Baseline, impact),
+            .. judge.Timeline.Phases.Where(phase => phase.Scenario == scenario).Select(phase => phase.Error).OfType<string>(),
+        ];
+
+        // Accepting the cause of an exit doesn't accept the lack of a verdict after the restart.
+        var outcome = isOpen && !reported.Any(one => one.Support == Support.Confirmed) ? DrillOutcome.Running
+            : doubts.Length > 0 && (findings.Count == 0 || (!options.IsAccepted(app.Name, scenario, cause: null)
+                && findings.TrueForAll(finding => options.IsAccepted(app.Name, scenario, finding.Cause.Id)))) ? DrillOutcome.Inconclusive
+            : findings.Count == 0 ? DrillOutcome.Passed
+            : findings.Count == reported.Count(one => one.Problem.IsExit) ? DrillOutcome.Exited
+            : DrillOutcome.Failed;
+        var timed = outcome == DrillOutcome.Passed ? tries[^1] : shown;
+        var result = new DrillResult(app.Name, scenario, outcome)
+        {
+            Evidence = [.. doubts, .. tries.SkipLast(1).Where(MayBeChance).SelectMany(DescribeFirstTry)],
+            Impact = impact,
+            Seconds = outcome is DrillOutcome.Passed or DrillOutcome.Failed
+                ? (int)((timed.RecoveredAt ?? timed.Trial.Now) - timed.Trial.Phase.FaultEnd)
+                : null,
+        };
+        var warnings = tries.SelectMany(one => one.Results).Where(one => one.IsWarning).DistinctBy(one => one.Subject);
+        return WithFindings(new(result), findings) with
+        {
+            Warnings = [.. warnings.Select(one => one.Text)],
+            ControlAge = controlAge,
+            NeedsRepetition = needsRepetition,
+        };
     }
 
-    /// <summary>Returns the reason that an app's failure to recover isn't a finding, or null if there is none.</summary>
-    private string? GetObstacle(JudgedApp app)
+    private static bool MayBeChance(Assessment assessment) => assessment is { IsUndecided: true, Doubts.Count: > 0 }
+        && !assessment.Trial.Last.IsDown && assessment.Doubts.All(doubt => doubt.Needs == Confirmation.ControlAndRepetition);
+
+    private static string[] DescribeFirstTry(Assessment first) => ["The first try had no verdict.", .. GetEvidence(first, first.Doubts)];
+
+    private Verdict Accept(Verdict verdict)
     {
-        // Work also stops if its source has failed, such as the app that fills a queue.
-        var source = app.HasOwnProblem ? null : apps.FirstOrDefault(other => other != app && other.UsesRedis
-            && other.Assessment.IsCertain && (other.HasOwnProblem || !other.Dependencies.Contains(app.Name))
-            && (!app.Assessment.IsCertain || app.Dependencies.Contains(other.Name)));
-        return !app.Baseline.IsRunning ? "It wasn't running before the fault. Check its console log."
-            : source is not null ? $"It may depend on {source.Name}, which failed."
-            : app.Assessment.Has(ProblemKind.NotRunning) ? "It didn't start. Check its console log."
-            : app.Assessment.Problems.Count == 0 ? "It kept alternating between working and failing."
+        var result = verdict.Result;
+        DrillFinding[] findings =
+            [.. result.Findings.Select(one => one with { IsAccepted = options.IsAccepted(app.Name, result.Scenario, one.Cause) })];
+        var isAccepted = result.Outcome switch
+        {
+            DrillOutcome.Inconclusive => options.IsAccepted(app.Name, result.Scenario, cause: null),
+            DrillOutcome.Failed or DrillOutcome.Exited => findings.All(finding => finding.IsAccepted),
+            _ => false,
+        };
+        return verdict with { Result = result with { Findings = findings, IsAccepted = isAccepted } };
+    }
+
+    private Finding Describe(Occurrence occurrence, Assessment[] tries)
+    {
+        var (assessment, problem, support) = occurrence;
+        var (trial, waited) = (assessment.Trial, (int)assessment.Trial.After.Duration);
+        var count = tries.Count(one => problem.Failures.Any(failure => one.Fails(failure.Subject)));
+        var state = problem.IsExit ? "exited" : ExitCheck.KeepsExiting(trial) ? "didn't recover" : $"didn't recover within {waited} s";
+        var note = problem.IsExit ? (assessment.HasRecovered ? "It recovered after the drill restarted it." : null)
+            : trial.Whole.Exits.Any() ? "This happened after it had exited and the drill had restarted it."
+            : waited < (int)judge.Timeline.RecoveryTimeout ? "The drill didn't wait longer, because it had already seen this problem."
             : null;
+        state += support != Support.Confirmed ? " (provisional)" : count < tries.Length ? $" in {count} of {tries.Length} tries" : null;
+        return new(problem.Cause, state, [.. GetEvidence(assessment, problem.Failures).Append(note).OfType<string>()]);
     }
+
+    /// <summary>Returns the reasons that a trial has no verdict. A later try settles a doubt that may be chance.</summary>
+    private string[] GetDoubts(Assessment assessment, string? obstacle, bool isLast) =>
+        obstacle is not null ? [obstacle, .. GetEvidence(assessment, assessment.Failures)]
+        : assessment.HasRecovered ? (Obstacles.FindForPass(judge, assessment.Trial) is { } reason ? [reason] : [])
+        : !assessment.IsUndecided || (!isLast && MayBeChance(assessment)) ? []
+        : assessment.Doubts.Count == 0 ? ["It kept alternating between working and failing."]
+        : ["It neither recovered nor clearly failed:", .. GetEvidence(assessment, assessment.Doubts)];
+
+    private string[] GetDoubts(Occurrence unconfirmed, Assessment[] tries) =>
+    [
+        unconfirmed.Support switch
+        {
+            Support.Contradicted when judge.GetControls(app).All(control => control.Trial.Phase.HasFreshData) =>
+                "This also happens after a restart without a fault:",
+            Support.Contradicted => "This continued after a restart. The data can't be reset, so the fault may or may not be the cause:",
+            _ when tries.Length > 1 && !_corroboration.IsReproduced(unconfirmed.Problem) => $"This happened in 1 of {tries.Length} tries:",
+            _ => "This wasn't confirmed before the drill ended:",
+        },
+        .. GetEvidence(unconfirmed.Assessment, unconfirmed.Problem.Failures),
+    ];
+
+    private sealed record Occurrence(Assessment Assessment, Problem Problem, Support Support);
+
+    private sealed record Finding(DrillCause Cause, string State, IReadOnlyList<string> Evidence);
 }

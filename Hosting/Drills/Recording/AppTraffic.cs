@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Causes;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 
@@ -15,9 +17,20 @@ internal sealed partial class AppTraffic
     /// <summary>The maximum length of the name or version that a client reports.</summary>
     private const int MaxClientBytes = 200;
 
-    private readonly Dictionary<(string Command, string? Pattern), Activity> _activities = [];
+    /// <summary>The maximum number of signals for all keys that are added after <see cref="MaxSignals"/> is reached.</summary>
+    private const int MaxGeneralSignals = 200;
+
+    /// <summary>The maximum number of queues that are inspected, in total and for one key pattern.</summary>
+    private static readonly (int Total, int PerPattern) MaxQueues = (32, 16);
+
+    private readonly Dictionary<(SignalKind Kind, string Command, string? Pattern, int Database), Activity> _activities = [];
+    private readonly List<Signal> _signals = [];
+    private readonly Dictionary<(int Signal, int Process), (int Count, int Waiting)> _counts = [];
+    private readonly Dictionary<string, ErrorCount> _errors = new(StringComparer.Ordinal);
     private volatile ClientLibrary[] _clients = [];
-    private Dictionary<string, string> _errors = new(StringComparer.Ordinal);
+    private volatile ConsumedQueue[] _queues = [];
+    private int _attempts;
+    private int _sampledAttempts;
 
     public Lock Gate { get; } = new();
 
@@ -25,17 +38,18 @@ internal sealed partial class AppTraffic
 
     public IReadOnlyList<ClientLibrary> Clients => _clients;
 
-    /// <summary>Gets a value indicating whether the app has sent a write, whether or not it succeeded.</summary>
-    public bool HasWritten { get; private set; }
+    /// <summary>Gets the queues, each in its most frequent role. An app can also move jobs from a processing list back.</summary>
+    public IEnumerable<ConsumedQueue> Queues => _queues.OrderByDescending(queue => queue.Uses)
+        .DistinctBy(queue => (queue.Database, Convert.ToHexString(queue.Key), Convert.ToHexString(queue.Group)));
+
+    /// <summary>Gets or sets the traffic since the last call to <see cref="TakeTotals"/>.</summary>
+    public TrafficTotals Totals { get; set; }
 
     /// <summary>Gets or sets a value indicating whether a connection had traffic that couldn't be parsed.</summary>
     public bool HasUnreadableTraffic { get; set; }
 
-    /// <summary>Gets or sets the number of connections that the app has opened, including those that were reset at once.</summary>
-    public int Attempts { get; set; }
-
-    /// <summary>Gets or sets the number of connections that went silent, less the number that the app has opened since.</summary>
-    public int SilentConnections { get; set; }
+    /// <summary>Gets the number of connections that the app has opened, including those that were reset at once.</summary>
+    public int Attempts => Volatile.Read(ref _attempts);
 
     /// <summary>Matches the default client name of StackExchange.Redis, which is all that its older versions report.</summary>
     [GeneratedRegex(@"\((?<name>SE\.Redis)-v(?<version>\d+\.\d+\.\d+)", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
@@ -48,38 +62,91 @@ internal sealed partial class AppTraffic
     private static partial Regex NameAndVersion { get; }
 
     /// <summary>Returns the activity for a command and a key pattern, or null if there are too many.</summary>
-    public Activity? GetActivity(SignalKind kind, string command, string? pattern)
+    public Activity? GetActivity(SignalKind kind, string command, string? pattern, int database = 0)
     {
-        if (_activities.TryGetValue((command, pattern), out var known))
+        if (_activities.TryGetValue((kind, command, pattern, database), out var known))
         {
             return known;
         }
 
-        var forAllKeys = pattern is null || kind == SignalKind.Subscription ? null : GetActivity(kind, command, pattern: null);
-        var signal = new Signal(kind, command, pattern);
-        HasWritten |= signal.IsStored;
-        return _activities.Count >= MaxSignals ? forAllKeys : _activities[(command, pattern)] = new(signal, forAllKeys);
+        var forAllKeys = pattern is null || kind == SignalKind.Subscription ? null : GetActivity(kind, command, pattern: null, database);
+        if (_signals.Count >= MaxSignals + (forAllKeys is null ? MaxGeneralSignals : 0))
+        {
+            return forAllKeys;
+        }
+
+        _signals.Add(new(kind, command, pattern, database));
+        return _activities[(kind, command, pattern, database)] = new(_signals.Count - 1, _signals[^1], forAllKeys);
     }
 
-    public void OnError(string code, Activity? activity) => _errors.TryAdd(code, activity?.Description ?? "its handshake");
+    /// <summary>Adds to the counts of an activity, and to those of the same command on any key.</summary>
+    public void Count(Activity? activity, int process, int count = 1, int waiting = 0)
+    {
+        for (; activity is not null; activity = activity.ForAllKeys)
+        {
+            ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, (activity.Index, process), out _);
+            sum = (sum.Count + count, sum.Waiting + waiting);
+        }
+    }
+
+    public void OnError(string code, Activity? activity) =>
+        _errors[code] = new(code, activity?.Description ?? "its handshake", 1 + (_errors.GetValueOrDefault(code)?.Count ?? 0));
+
+    /// <summary>Counts a new connection. The caller needn't hold the lock.</summary>
+    public void OnConnecting() => Interlocked.Increment(ref _attempts);
+
+    /// <summary>Remembers a queue that the app consumes, so that its length can be read.</summary>
+    public void OnConsuming(QueueKind kind, int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> group = default)
+    {
+        foreach (var queue in _queues)
+        {
+            if (queue.Database == database && key.SequenceEqual(queue.Key) && group.SequenceEqual(queue.Group) && queue.Kind == kind)
+            {
+                queue.Uses++;
+                return;
+            }
+        }
+
+        var name = group.IsEmpty ? Patterns.Get(key) : $"{Patterns.Get(key)} in the consumer group {Patterns.Get(group)}";
+        if (!key.IsEmpty && _queues.Length < MaxQueues.Total && _queues.Count(queue => queue.Name == name) < MaxQueues.PerPattern)
+        {
+            _queues = [.. _queues, new(name, kind, database, key.ToArray(), group.ToArray())];
+        }
+    }
+
+    /// <summary>Forgets the queues of an app that has stopped, because their names can change with each start.</summary>
+    public void ForgetQueues() => _queues = [];
+
+    /// <summary>Returns and resets the <see cref="Totals"/>. The caller needn't hold the lock.</summary>
+    public TrafficTotals TakeTotals()
+    {
+        lock (Gate)
+        {
+            (var totals, Totals) = (Totals, default);
+            return totals;
+        }
+    }
 
     /// <summary>Records the library in a client's name. The name itself isn't kept, because it can be anything.</summary>
     public void OnClientName(ReadOnlySpan<byte> name) => AddClient(DefaultName.Match(GetText(name)));
 
     public void OnLibrary(string name, string version) => AddClient(NameAndVersion.Match($"{name} {version}"));
 
-    /// <summary>Adds the commands and errors since the previous call to a sample.</summary>
-    public AppSample AddTo(AppSample sample)
+    /// <summary>Adds the commands and errors since the previous call to a sample, and the new signals to a list.</summary>
+    public AppSample AddTo(AppSample sample, List<Signal> signals)
     {
-        Activity[] succeeded = [.. _activities.Values.Where(activity => activity.HasSucceeded)];
-        Array.ForEach(succeeded, activity => activity.HasSucceeded = false);
-        (var errors, _errors) = (_errors, new(StringComparer.Ordinal));
-        return sample with
+        var opened = Attempts - _sampledAttempts;
+        sample = sample with
         {
-            Succeeded = succeeded.SelectMany(one => new[] { one.Signal, (one.ForAllKeys ?? one).Signal }).ToHashSet(),
-            Errors = errors,
-            SilentConnections = Math.Max(SilentConnections, 0),
+            Counts = _counts.Select(one => new SignalCount(one.Key.Signal, one.Key.Process, one.Value.Count, one.Value.Waiting)).ToArray(),
+            Errors = _errors.Values.ToArray(),
+            Connections = sample.Connections with { Opened = opened },
         };
+        signals.AddRange(_signals.Skip(signals.Count));
+        _sampledAttempts += opened;
+        _counts.Clear();
+        _errors.Clear();
+        return sample;
     }
 
     public static string GetText(ReadOnlySpan<byte> bytes) => Encoding.ASCII.GetString(bytes[..Math.Min(bytes.Length, MaxClientBytes)]);
@@ -95,16 +162,24 @@ internal sealed partial class AppTraffic
     }
 }
 
-/// <summary>Tracks whether a signal has succeeded since the last sample.</summary>
+/// <summary>Holds the amount of Redis traffic in some period.</summary>
+internal readonly record struct TrafficTotals(long Calls = 0, long RoundTrips = 0, long Bytes = 0)
+{
+    public static TrafficTotals operator +(TrafficTotals left, TrafficTotals right) =>
+        new(left.Calls + right.Calls, left.RoundTrips + right.RoundTrips, left.Bytes + right.Bytes);
+}
+
+/// <summary>Represents a signal that is being recorded.</summary>
+/// <param name="index">The index of the signal in the timeline.</param>
 /// <param name="signal">The signal.</param>
 /// <param name="forAllKeys">The activity of the same command on any key, or null if this is that activity.</param>
-internal sealed class Activity(Signal signal, Activity? forAllKeys)
+internal sealed class Activity(int index, Signal signal, Activity? forAllKeys)
 {
+    public int Index => index;
+
     public Signal Signal => signal;
 
     public Activity? ForAllKeys => forAllKeys;
 
     public string Description { get; } = signal.ToString();
-
-    public bool HasSucceeded { get; set; }
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using RedisLib.Resp;
-using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
@@ -24,21 +24,25 @@ internal sealed class ConnectionTap
     private static readonly string[] FaultErrors =
         ["READONLY", "NOSCRIPT", "NOGROUP", "WRONGPASS", "NOAUTH", "OOM", "LOADING", "MASTERDOWN", "CLUSTERDOWN", "NOREPLICAS"];
 
+    /// <summary>The messages with which the versions of the search module report a missing index.</summary>
+    private static readonly string[] MissingIndexErrors = ["no such index", "unknown index name", "index not found"];
+
     private readonly AppTraffic _traffic;
+    private readonly int _process;
     private readonly CommandReader _commands;
     private readonly RespPrefixes _requests;
     private readonly RespPrefixes _replies;
     private readonly Queue<SentCommand> _pending = [];
-    private readonly List<Activity?> _queued = [];
-    private readonly Dictionary<int, Signal?> _subscriptions = [];
+    private readonly List<SentCommand> _queued = [];
+    private readonly Dictionary<int, Activity?> _subscriptions = [];
     private int _confirmations;
     private bool _isUnreadable;
-    private bool _wasBlocked;
+    private bool _isWaitTrusted;
     private bool _hasPushType;
 
-    public ConnectionTap(AppTraffic traffic, Dictionary<string, CommandShape> shapes)
+    public ConnectionTap(ClientOwner owner, Dictionary<string, CommandShape> shapes)
     {
-        (_traffic, _commands) = (traffic, new CommandReader(traffic, shapes));
+        (_traffic, _process, _commands) = (owner.Traffic, owner.Process, new CommandReader(owner.Traffic, shapes));
         (_requests, _replies) = (new RespPrefixes(MaxRequestBytes, OnRequest), new RespPrefixes(MaxReplyBytes, OnReply));
     }
 
@@ -46,22 +50,31 @@ internal sealed class ConnectionTap
     public bool IsOnReplica { get; private set; }
 
     /// <summary>Gets the current subscriptions. The caller must hold the traffic's lock.</summary>
-    public IEnumerable<Signal> Subscriptions => _subscriptions.Values.OfType<Signal>();
+    public IEnumerable<Signal> Subscriptions => _subscriptions.Values.OfType<Activity>().Select(activity => activity.Signal);
 
     public void ReadRequests(ReadOnlySpan<byte> chunk) => Read(_requests, chunk);
 
     public void ReadReplies(ReadOnlySpan<byte> chunk) => Read(_replies, chunk);
 
-    /// <summary>Counts a command that has waited for data since the previous call as a success. The caller must hold the lock.</summary>
-    public void CreditBlockedCommand()
+    /// <summary>Counts the subscriptions, and a command that is waiting for data. The caller must hold the traffic's lock.</summary>
+    public void CountWaiting()
     {
+        // A command that follows a rejected one is probably about to be rejected too, unless it has waited since the previous call.
         var isBlocked = _pending.TryPeek(out var oldest) && oldest.CanBlock;
-        if (isBlocked && _wasBlocked)
+        foreach (var activity in _subscriptions.Values.Append(isBlocked && _isWaitTrusted ? oldest.Activity : null))
         {
-            oldest.Activity?.HasSucceeded = true;
+            _traffic.Count(activity, _process, count: 0, waiting: 1);
         }
 
-        _wasBlocked = isBlocked;
+        _isWaitTrusted |= isBlocked;
+    }
+
+    /// <summary>Determines whether a reply is null, zero, or an aggregate that is empty or starts with a null.</summary>
+    private static bool IsEmpty(ReadOnlySpan<byte> reply)
+    {
+        static bool IsNull(ReadOnlySpan<byte> value) => value is [(byte)'_', ..] or [(byte)'$' or (byte)'*', (byte)'-', ..];
+        return IsNull(reply) || reply is [(byte)':' or (byte)'*' or (byte)'%' or (byte)'~', (byte)'0', ..]
+            || (reply is [(byte)'*', ..] && IsNull(reply[(reply.IndexOf((byte)'\n') + 1)..]));
     }
 
     private static bool IsSubscriptionCommand(string name) => name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
@@ -70,6 +83,7 @@ internal sealed class ConnectionTap
     {
         lock (_traffic.Gate)
         {
+            _traffic.Totals += new TrafficTotals(Bytes: chunk.Length);
             try
             {
                 if (!_isUnreadable)
@@ -93,6 +107,7 @@ internal sealed class ConnectionTap
     private void OnRequest(ReadOnlySpan<byte> request)
     {
         var command = _commands.Read(request);
+        _traffic.Totals += new TrafficTotals(Calls: 1, RoundTrips: _pending.Count == 0 ? 1 : 0);
 
         // After these commands, the replies no longer correspond to the requests.
         _isUnreadable |= command.Name is "MONITOR" or "PSYNC" or "SYNC"
@@ -118,16 +133,17 @@ internal sealed class ConnectionTap
         }
 
         _pending.Dequeue();
-        (_wasBlocked, _confirmations) = (false, 0);
+        _confirmations = 0;
         if (reply[0] is (byte)'-' or (byte)'!')
         {
+            _commands.Database = request.Name == "SELECT" ? request.Database : _commands.Database;
             OnError(reply, request.Activity);
         }
         else if (reply.StartsWith("+QUEUED\r\n"u8))
         {
             if (_queued.Count < MaxTracked)
             {
-                _queued.Add(request.Activity);
+                _queued.Add(request);
             }
         }
         else if (request.Name == "EXEC" && new RespStrings(reply).Remaining > 0)
@@ -136,7 +152,7 @@ internal sealed class ConnectionTap
         }
         else
         {
-            request.Activity?.HasSucceeded = true;
+            OnSuccess(request, reply);
         }
 
         if (request.Name is "EXEC" or "DISCARD")
@@ -149,33 +165,51 @@ internal sealed class ConnectionTap
     private void OnExecuted(ReadOnlySpan<byte> results)
     {
         var splitter = new RespSplitter();
-        foreach (var activity in _queued)
+        foreach (var request in _queued)
         {
             if (results is [(byte)'-' or (byte)'!', ..])
             {
-                OnError(results, activity);
+                OnError(results, request.Activity);
             }
             else
             {
-                activity?.HasSucceeded = true;
+                OnSuccess(request, results);
             }
 
             splitter.TryEnd(ref results);
         }
     }
 
+    private void OnSuccess(SentCommand request, ReadOnlySpan<byte> reply)
+    {
+        if (request.Activity is not { Signal: var signal } activity)
+        {
+            return;
+        }
+
+        _isWaitTrusted |= request.CanBlock;
+        _traffic.Count(activity, _process, signal.IsDeletion ? request.Arguments : 1);
+        if (request.IsPoll ? !IsEmpty(reply) : signal.Kind == SignalKind.Read && IsEmpty(reply))
+        {
+            var kind = request.IsPoll ? SignalKind.Result : SignalKind.Miss;
+            _traffic.Count(_traffic.GetActivity(kind, signal.Command, signal.Pattern, signal.Database), _process);
+        }
+    }
+
     private void OnError(ReadOnlySpan<byte> reply, Activity? activity)
     {
-        var text = reply[0] == '!' ? reply[(reply.IndexOf((byte)'\n') + 1)..] : reply[1..];
-        var word = text[..Math.Max(text.IndexOfAny(" \r"u8), 0)];
-        foreach (var code in FaultErrors)
+        var text = AppTraffic.GetText(reply[0] == '!' ? reply[(reply.IndexOf((byte)'\n') + 1)..] : reply[1..]);
+        var word = text[..Math.Max(text.AsSpan().IndexOfAny(" \r"), 0)];
+        var code = Array.Exists(MissingIndexErrors, error => text.Contains(error, StringComparison.OrdinalIgnoreCase))
+            ? ErrorCount.MissingIndex
+            : Array.Find(FaultErrors, error => error == word);
+        _isWaitTrusted = false;
+
+        // Clients probe for a replica with a write of their own, and may try a command before they authenticate.
+        if (code is not null && (activity is { Signal.IsWork: true } || code == "WRONGPASS"))
         {
-            // Clients probe for a replica with a write of their own, and may try a command before they authenticate.
-            if (Ascii.Equals(word, code) && (activity is not null || code == "WRONGPASS"))
-            {
-                _traffic.OnError(code, activity);
-                IsOnReplica |= code == "READONLY";
-            }
+            _traffic.OnError(code, activity);
+            IsOnReplica |= code == "READONLY";
         }
     }
 
@@ -187,7 +221,7 @@ internal sealed class ConnectionTap
         var channel = elements.Next();
         if (kind.EndsWith("message"u8) && kind.Length <= "pmessage".Length)
         {
-            GetActivity(SignalKind.Message, "message", channel)?.HasSucceeded = true;
+            _traffic.Count(GetActivity(SignalKind.Message, "message", channel), _process);
             return true;
         }
 
@@ -204,7 +238,7 @@ internal sealed class ConnectionTap
         }
         else if (_subscriptions.Count < MaxTracked)
         {
-            _subscriptions[hash.ToHashCode()] = GetActivity(SignalKind.Subscription, "subscription", channel)?.Signal;
+            _subscriptions[hash.ToHashCode()] = GetActivity(SignalKind.Subscription, "subscription", channel);
         }
 
         // A command gets one confirmation for each of its channels.

@@ -1,13 +1,10 @@
+using RedisLib;
 using RedisTopologies.Hosting.Experiments;
-using RedisTopologies.Hosting.Relay;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 
 /// <summary>Represents a client connection during a drill. Its first bytes are kept until it's known which app opened it.</summary>
-/// <param name="connection">The connection.</param>
-/// <param name="origin">The connection that the app opened, which differs if it passes through another relay first.</param>
-/// <param name="node">The name of the node that the client connected to.</param>
-internal sealed class DrillClient(RelayConnection connection, RelayConnection origin, string node)
+internal sealed class DrillClient
 {
     /// <summary>The number of bytes that are kept while the owner is unknown. A connection that exceeds it isn't judged.</summary>
     private const int MaxBacklogBytes = 256 * 1024;
@@ -17,12 +14,6 @@ internal sealed class DrillClient(RelayConnection connection, RelayConnection or
     private long _backlogBytes;
     private long _sentBytes;
 
-    public RelayConnection Connection => connection;
-
-    public RelayConnection Origin => origin;
-
-    public string Node => node;
-
     public long SentBytes => Interlocked.Read(ref _sentBytes);
 
     /// <summary>Gets the traffic of the app that opened the connection, or null if it's unknown. A known owner has a tap.</summary>
@@ -30,10 +21,8 @@ internal sealed class DrillClient(RelayConnection connection, RelayConnection or
 
     public ConnectionTap? Tap { get; private set; }
 
-    /// <summary>Gets or sets the token that ends the connection's silence, or null if the connection is working.</summary>
-    public CancellationToken? Silence { get; set; }
-
-    public bool DropsPackets { get; set; }
+    /// <summary>Gets or sets the server to which the connection is forwarded, or null if it isn't forwarded yet.</summary>
+    public RedisEndpoint? Server { get; set; }
 
     /// <summary>Records a chunk in either direction. Always returns true, which tells the relay to forward it.</summary>
     public bool Record(ReadOnlySpan<byte> chunk, bool isRequest)
@@ -55,19 +44,19 @@ internal sealed class DrillClient(RelayConnection connection, RelayConnection or
     }
 
     /// <summary>Reports the connection's past and future traffic to an app, or stops recording it if there is none.</summary>
-    public void SetOwner(AppTraffic? owner, Dictionary<string, CommandShape> shapes)
+    public void SetOwner(ClientOwner? owner, Dictionary<string, CommandShape> shapes)
     {
         lock (_gate)
         {
             if (_backlogBytes > MaxBacklogBytes)
             {
-                owner?.HasUnreadableTraffic = true;
+                owner?.Traffic.HasUnreadableTraffic = true;
             }
             else if (owner is not null)
             {
                 Tap = new ConnectionTap(owner, shapes);
                 _backlog!.ForEach(chunk => Read(chunk.Bytes, chunk.IsRequest));
-                Owner = owner;
+                Owner = owner.Traffic;
             }
 
             _backlog = null;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 
@@ -27,7 +28,7 @@ internal sealed class KeyPatterns
 
     private const string Any = "*";
 
-    private static readonly SearchValues<byte> Separators = SearchValues.Create(":/#{}|=?&,;()[] "u8);
+    private static readonly SearchValues<byte> Separators = SearchValues.Create(Encoding.ASCII.GetBytes(Signal.Separators));
     private static readonly SearchValues<byte> Letters = SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"u8);
     private static readonly SearchValues<byte> HexLetters = SearchValues.Create("abcdefABCDEF"u8);
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Hosting.Drills.Reports;
@@ -17,10 +18,11 @@ internal static class ReportFiles
         WriteIndented = true,
     };
 
-    private static readonly ReportPage Page = new(["base.css", "drill.css"], ["dom.js", "drill-view.js", "drill-report.js"]);
+    private static readonly ReportPage Page =
+        new(["base.css", "drill.css"], ["dom.js", "drill-chart.js", "drill-view.js", "drill-report.js"]);
 
-    /// <summary>Saves the files, and returns the report with their path or with a warning.</summary>
-    public static DrillReport Save(DrillReport report, string? directory, DateTimeOffset now)
+    /// <summary>Saves the files and the timeline, and returns the report with their path or with a warning.</summary>
+    public static DrillReport Save(DrillReport report, DrillTimeline timeline, string? directory, DateTimeOffset now)
     {
         try
         {
@@ -33,6 +35,8 @@ internal static class ReportFiles
                 <noscript><pre>{WebUtility.HtmlEncode(report.ToString())}</pre></noscript>
                 <script id="report" type="application/json">{json}</script>
                 """));
+            using var file = File.Create($"{path}.timeline.json.gz");
+            timeline.Save(file);
             return report with { Path = $"{path}.html" };
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)

@@ -2,12 +2,13 @@
 
 import { request } from './api.js';
 import { byId, html, icon, setChildren } from './dom.js';
-import { drawDrill } from './drill-view.js';
+import { createDrillView } from './drill-view.js';
 
 const form = byId('drill-form');
 const button = byId('drill-run');
 const [topology, scenarios] = form.querySelectorAll('select');
-const requests = /** @type {HTMLInputElement} */ (form.querySelector('input'));
+const inputs = [...form.querySelectorAll('input')];
+const drawDrill = createDrillView(byId('drill-view'));
 
 /** @type {DrillView[]} */
 let drills = [];
@@ -27,12 +28,11 @@ function show() {
   const drill = getSelected();
   button.classList.toggle('primary', !isRunning(drill));
   setChildren(button, isRunning(drill) ? [icon('stopped'), 'Cancel drill'] : [icon('play'), 'Run drill']);
-  [scenarios, requests].forEach(input => { input.disabled = isRunning(drill); });
+  [scenarios, ...inputs].forEach(input => { input.disabled = isRunning(drill); });
   setChildren(byId('drill-effect'), `A drill takes your apps through Redis failures, for about three minutes. ${drill?.effect}`);
+  byId('drill-view').hidden = !drill?.report;
   if (drill?.report) {
-    drawDrill(byId('drill-view'), drill.report);
-  } else {
-    byId('drill-view').replaceChildren();
+    drawDrill(drill.report);
   }
 }
 
@@ -51,8 +51,9 @@ export function showDrills(views) {
 form.addEventListener('submit', event => {
   event.preventDefault();
   const path = `drills/${encodeURIComponent(topology.value)}`;
+  const options = Object.fromEntries(inputs.map(({ name, value }) => [name, value.trim() || undefined]));
   showError(null);
-  (isRunning(getSelected()) ? request('DELETE', path) : request('POST', path, { scenarios: scenarios.value, requests: requests.value }))
+  (isRunning(getSelected()) ? request('DELETE', path) : request('POST', path, { scenarios: scenarios.value, ...options }))
     .catch(error => showError(error.message));
 });
 

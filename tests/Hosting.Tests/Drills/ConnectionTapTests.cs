@@ -1,6 +1,6 @@
 using System.Text;
-using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Recording;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
 
 namespace Hosting.Tests.Drills;
@@ -11,15 +11,17 @@ public sealed class ConnectionTapTests
     private static readonly Dictionary<string, CommandShape> Shapes = new (string Names, CommandShape Shape)[]
     {
         ("GET", new(CommandAccess.Read, 1, 1, 1)),
-        ("SET INCR BLPOP XREADGROUP", new(CommandAccess.Write, 1, 1, 1)),
-        ("PING AUTH HELLO CLIENT MULTI EXEC EVAL EVALSHA PUBLISH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE", new(CommandAccess.None, 0, 0, 0)),
+        ("SET DEL INCR BLPOP XREADGROUP", new(CommandAccess.Write, 1, 1, 1)),
+        ("PING SELECT AUTH HELLO CLIENT MULTI EXEC EVAL EVALSHA PUBLISH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE", 
+            new(CommandAccess.None, 0, 0, 0)),
     }.SelectMany(one => one.Names.Split(' '), (one, name) => (name, one.Shape)).ToDictionary(StringComparer.Ordinal);
 
     private readonly Random _random = new(50);
     private readonly AppTraffic _traffic = new();
+    private readonly List<Signal> _signals = [];
     private readonly ConnectionTap _tap;
 
-    public ConnectionTapTests() => _tap = new(_traffic, Shapes);
+    public ConnectionTapTests() => _tap = new(new(_traffic, Process: 1), Shapes);
 
     [Fact]
     public void Pipelined_replies_are_matched_with_their_requests()
@@ -29,7 +31,7 @@ public sealed class ConnectionTapTests
 
         var sample = Take();
         Assert.Equal(["GET on user:*", "SET on big:*"], Describe(sample));
-        Assert.Equal([new("READONLY", "INCR on hits")], sample.Errors);
+        Assert.Equal([new("READONLY", "INCR on hits", 1)], sample.Errors);
         Assert.True(_tap.IsOnReplica);
     }
 
@@ -43,10 +45,34 @@ public sealed class ConnectionTapTests
     {
         Send("MULTI", "INCR hits", "EXEC");
         Reply("+OK", "+QUEUED");
-        Assert.Empty(Take().Succeeded);
+        Assert.Empty(Take().Counts);
 
         Reply(result);
         Assert.Equal(count, Describe(Take()).Length);
+    }
+
+    [Fact]
+    public void A_command_belongs_to_the_database_that_was_last_selected_successfully()
+    {
+        Send("SELECT 3", "GET a", "PUBLISH news 1", "SELECT 99");
+        Reply("+OK", "$1|x", ":0", "-ERR DB index is out of range");
+        Send("GET b");
+        Reply("$1|x");
+
+        Assert.Equal(["GET on a in database 3", "GET on b in database 3", "PUBLISH on news"], Describe(Take()));
+        Assert.Equal(new TrafficTotals(Calls: 5, RoundTrips: 2, Bytes: 175), _traffic.TakeTotals());
+    }
+
+    [Fact]
+    public void Polls_are_counted_apart_from_their_results_and_deletions_by_key()
+    {
+        Send("BLPOP jobs mails 1", "BLPOP jobs mails 1", "SET lock 1 NX", "DEL user:1 user:2 user:3");
+        Reply("*-1", "*2|$4|jobs|$1|x", "$-1", ":0");
+
+        Assert.Equal(
+            ["2 BLPOP on jobs", "1 BLPOP on jobs with a result", "1 SET on lock", "3 DEL on user:*"],
+            Take().Counts.Where(one => _signals[one.Signal].Pattern is not null).Select(one => $"{one.Count} {_signals[one.Signal]}"));
+        Assert.Equal(["jobs", "mails"], _traffic.Queues.Select(queue => queue.Name));
     }
 
     [Fact]
@@ -57,7 +83,7 @@ public sealed class ConnectionTapTests
 
         var sample = Take();
         Assert.Equal(["script 63143b", "script 63143b on lock:*"], Describe(sample));
-        Assert.Equal("script 63143b on lock:*", sample.Errors["NOSCRIPT"]);
+        Assert.Equal("script 63143b on lock:*", Assert.Single(sample.Errors).Command);
     }
 
     [Theory]
@@ -93,7 +119,7 @@ public sealed class ConnectionTapTests
     {
         Send("XREADGROUP GROUP billing worker BLOCK 0 STREAMS orders >");
 
-        Assert.Empty(Take().Succeeded);
+        Assert.Empty(Take().Counts);
         Assert.Equal(["XREADGROUP in the consumer group billing on orders"], Describe(Take()));
     }
 
@@ -119,7 +145,7 @@ public sealed class ConnectionTapTests
         Reply("+OK", "+OK");
 
         Assert.True(_traffic.HasUnreadableTraffic);
-        Assert.Empty(Take().Succeeded);
+        Assert.Empty(Take().Counts);
     }
 
     [Theory]
@@ -127,23 +153,26 @@ public sealed class ConnectionTapTests
     [InlineData(300_000)]
     public void Traffic_that_precedes_the_attribution_counts_unless_it_exceeds_the_backlog(int valueBytes, params string[] expected)
     {
-        var client = new DrillClient(connection: null!, origin: null!, "cache-1");
+        var client = new DrillClient();
         Feed(chunk => client.Record(chunk, isRequest: true), [$"*3|$3|SET|$5|early|${valueBytes}|{new string('x', valueBytes)}"]);
         Feed(chunk => client.Record(chunk, isRequest: false), ["+OK"]);
 
-        client.SetOwner(_traffic, Shapes);
+        client.SetOwner(new(_traffic, Process: 1), Shapes);
 
         Assert.Equal(expected, Describe(Take()));
         Assert.Equal(expected.Length == 0, _traffic.HasUnreadableTraffic);
     }
 
-    private static string[] Describe(AppSample sample) =>
-        [.. sample.Succeeded.Where(signal => signal.Pattern is not null).Select(signal => $"{signal}").Order(StringComparer.Ordinal)];
+    private string[] Describe(AppSample sample) =>
+    [
+        .. sample.Counts.Select(count => _signals[count.Signal]).Where(signal => signal is { IsWork: true, Pattern: not null })
+            .Select(signal => $"{signal}").Order(StringComparer.Ordinal),
+    ];
 
     private AppSample Take()
     {
-        _tap.CreditBlockedCommand();
-        return _traffic.AddTo(new(TimeSpan.Zero));
+        _tap.CountWaiting();
+        return _traffic.AddTo(new(0), _signals);
     }
 
     private void Send(params string[] requests) => Feed(_tap.ReadRequests, requests.Select(request => request.Split(' '))

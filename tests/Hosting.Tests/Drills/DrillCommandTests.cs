@@ -23,6 +23,7 @@ public sealed class DrillCommandTests
         [
             ("scenarios=outtage", "self-hosted"), ("scenarios=node-replacement", "cluster"), ("requests=api:orders", "POST /orders"),
             ("requests=web:/orders", "api"), ("requests=Missing.http", "doesn't exist"), ("accept=web", "no such resource"),
+            ("accept=api:outtage", "self-hosted"), ("max-errors=1%", "has none"), ("max-latency=soon", "500ms"), ("outage=1s", "3s"),
         ];
         foreach (var (argument, term) in mistakes)
         {

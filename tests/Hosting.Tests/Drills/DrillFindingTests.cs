@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text.Json.Nodes;
 using RedisTopologies;
 using TestServers;
@@ -33,8 +34,11 @@ public sealed class DrillFindingTests
         Message.Names(
             failure.Message, "1 finding", "StackExchange.Redis 2.", "GET /orders returns 500", "QUIT", "customer:*", report.Path!);
 
-        var files = Directory.GetFiles(application.Reports.Path).Order().Select(File.ReadAllText).ToArray();
-        Assert.Equal((2, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
+        var paths = Directory.GetFiles(application.Reports.Path).Order().ToArray();
+        Assert.Equal(report.Causes, ReplayTests.Replay(paths[2]).Causes);
+        using var timeline = new StreamReader(new GZipStream(File.OpenRead(paths[2]), CompressionMode.Decompress));
+        string[] files = [.. paths[..^1].Select(File.ReadAllText), await timeline.ReadToEndAsync()];
+        Assert.Equal((3, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
         Assert.All(files, file => Assert.DoesNotMatch($"secret-value|ann@|{TestApplication.Password}", file));
         await application.Cache.Nodes[0].KillAsync();
         await application.Cache.RecoverAsync();
@@ -84,6 +88,7 @@ public sealed class DrillFindingTests
         var report = await application.DrillAsync([DrillScenario.Outage], options => options.RecoveryTimeout = TimeSpan.FromSeconds(20));
 
         report.AssertResults(expected);
-        Assert.Contains(report.Resources[0].Watched, signal => signal is "INCR on worker:beats" or "HSET on worker:catalog");
+        var (watched, unwatched) = (report.Resources[0].Watched, report.Resources[0].Unwatched);
+        Assert.True(watched.Contains("INCR on worker:beats") || unwatched.Contains("HSET on worker:catalog"), $"{report}");
     }
 }

@@ -4,12 +4,15 @@ using RedisLib;
 using RedisLib.Connections;
 using RedisLib.IntegrationTests;
 using RedisTopologies;
+using RedisTopologies.Hosting.Drills.Scenarios;
 
 namespace Hosting.Tests.Drills;
 
 [Trait("Duration", "Long")]
 public sealed class DrillScenarioTests
 {
+    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(3);
+
     [Fact]
     public async Task A_client_with_TLS_receives_the_real_error_of_each_scenario()
     {
@@ -36,12 +39,30 @@ public sealed class DrillScenarioTests
         }
 
         var report = await application.DrillAsync(
-            [DrillScenario.EmptyRestart, DrillScenario.FullMemory, DrillScenario.RejectedCredentials], drill => drill.Traffic = WriteAsync);
+            [.. DrillScenario.All, new(new Harmless())],
+            drill => (drill.Traffic, drill.Baseline, drill.OutageDuration) = (WriteAsync, Shortest, Shortest));
 
-        report.AssertPassed();
-        Message.Names(string.Join('\n', errors), "LOADING", "OOM", "WRONGPASS");
+        // A scenario passes only if it proves that its fault took effect.
+        report.AssertResults("(traffic) harmless Inconclusive");
+        Assert.Equal(9, report.Scenarios.Count(scenario => scenario.Proof is not null));
+        Assert.True(report.Results.Single(result => result.Scenario == "slow-redis").Impact!.IsAffected);
+        Message.Names(string.Join('\n', errors), "READONLY", "LOADING", "OOM", "WRONGPASS");
         Assert.Contains(report.Warnings, warning => warning.Contains("empty-restart: kept.", StringComparison.Ordinal));
         Assert.Equal(["kept"], (await application.Cache.Nodes[0].AskAsync("KEYS", "*")).AsArray().Select(key => key.AsString()));
+    }
+
+    [Fact]
+    public async Task A_cluster_survives_a_crash_and_the_replacement_of_a_node()
+    {
+        var report = await AssertRedisLibPassesAsync(
+            2,
+            builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>
+            {
+                (drill.Baseline, drill.OutageDuration) = (Shortest, 3 * Shortest);
+                drill.Scenarios = [DrillScenario.PrimaryCrash, DrillScenario.NodeReplacement];
+            }));
+
+        Assert.True(report.Results[0].Impact!.IsAffected, $"{report}");
     }
 
     [Theory]
@@ -60,11 +81,11 @@ public sealed class DrillScenarioTests
     }
 
     [Theory]
-    [InlineData(RedisMode.MasterReplica, 6)]
-    [InlineData(RedisMode.Sentinel, 6)]
-    [InlineData(RedisMode.Cluster, 7)]
-    [InlineData(RedisMode.Raft, 6)]
-    [InlineData(null, 7)]
+    [InlineData(RedisMode.MasterReplica, 8)]
+    [InlineData(RedisMode.Sentinel, 8)]
+    [InlineData(RedisMode.Cluster, 9)]
+    [InlineData(RedisMode.Raft, 8)]
+    [InlineData(null, 9)]
     [Trait("Tier", "Nightly")]
     public Task RedisLib_passes_every_scenario_that_applies_to_a_topology(RedisMode? mode, int scenarios) => AssertRedisLibPassesAsync(
         scenarios,
@@ -73,22 +94,22 @@ public sealed class DrillScenarioTests
 
     [Fact]
     [Trait("Tier", "Nightly")]
-    public Task Every_scenario_works_on_RaftNode() => AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithRaftNode());
+    public Task Every_scenario_works_on_RaftNode() => AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithRaftNode());
 
     [ServerFact(CurrentServers.Redis)]
     [Trait("Tier", "Nightly")]
     public Task Every_scenario_works_on_the_current_Redis() =>
-        AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
+        AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
 
     [ServerFact(CurrentServers.Valkey)]
     [Trait("Tier", "Nightly")]
     public Task Every_scenario_works_on_the_current_Valkey() =>
-        AssertRedisLibPassesAsync(8, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
+        AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
 
     private static IResourceBuilder<RedisTopologyResource> AddServer(IDistributedApplicationBuilder builder) =>
         builder.AddRedis("cache").WithFaultInjection().AsTopology();
 
-    private static async Task AssertRedisLibPassesAsync(
+    private static async Task<DrillReport> AssertRedisLibPassesAsync(
         int scenarios, Func<IDistributedApplicationBuilder, IResourceBuilder<RedisTopologyResource>> add)
     {
         await using var application = await RedisTopologies.Testing.TestApplication.StartAsync(
@@ -102,5 +123,12 @@ public sealed class DrillScenarioTests
         report.AssertPassed();
         Assert.Equal(scenarios, report.Results.Count);
         await cache.WaitUntilHealthyAsync();
+        return report;
+    }
+
+    private sealed class Harmless() : Scenario("harmless", "An outage whose injection is missing.")
+    {
+        public override async Task<Proof> RunAsync(ScenarioContext context) =>
+            new(await (await context.ConnectAsync()).WasClosedAsync(), "A connection was closed.");
     }
 }

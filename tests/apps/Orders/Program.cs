@@ -9,13 +9,10 @@ options.AbortOnConnectFail = !isFixed;
 options.KeepAlive = args.Contains("impatient") ? 1 : options.KeepAlive;
 options.AsyncTimeout = args.Contains("impatient") ? 1000 : options.AsyncTimeout;
 var redis = await ConnectionMultiplexer.ConnectAsync(options);
-redis.ErrorMessage += (_, e) =>
+if (isFixed)
 {
-    if (isFixed && e.Message.StartsWith("READONLY", StringComparison.Ordinal))
-    {
-        redis.GetServer(e.EndPoint).Execute("QUIT", [], CommandFlags.FireAndForget);
-    }
-};
+    _ = redis.QuitOnReadOnlyAsync();
+}
 
 var database = redis.GetDatabase();
 var app = builder.Build();
@@ -40,15 +37,14 @@ if (args.Contains("consumer"))
     var (stream, hasGroup) = ($"{name}:stream", false);
     _ = RepeatAsync(async () =>
     {
-        try
+        if (isFixed)
         {
-            _ = hasGroup || (hasGroup = true) && await database.StreamCreateConsumerGroupAsync(stream, "billing");
-            await database.StreamReadGroupAsync(stream, "billing", "worker");
+            await database.ReadOrCreateGroupAsync(stream, "billing", "worker", count: 10);
+            return;
         }
-        catch (RedisException failure) when (isFixed && !failure.Message.StartsWith("BUSYGROUP", StringComparison.Ordinal))
-        {
-            hasGroup = false;
-        }
+
+        _ = hasGroup || (hasGroup = true) && await database.StreamCreateConsumerGroupAsync(stream, "billing");
+        await database.StreamReadGroupAsync(stream, "billing", "worker");
     });
     await database.StringSetAsync($"{name}:settings", "secret-value", flags: CommandFlags.FireAndForget);
 }

@@ -45,12 +45,15 @@ internal static class Catalog
     private static readonly Fix SocketTimeout = new(SilentConnections, "socket-timeout", "ignores-silence/ioredis");
     private static readonly Fix HandleRejections = new(RejectedCredentials, "handle-rejections", "unhandled-error/node");
 
-    private static readonly Fix[] Watchdog =
+    private static readonly Fix[] NodeRedisFixes =
     [
-        new(DemotedPrimary, "watchdog", "stays-on-replica/node-redis"), new(SilentConnections, "watchdog", "ignores-silence/node-redis"),
+        new(DemotedPrimary, "follow-primary", "stays-on-replica/node-redis"),
+        new(SilentConnections, "watchdog", "ignores-silence/node-redis"),
     ];
 
-    public static IReadOnlyList<DrillScenario> Scenarios { get; } = [.. All.Except([NodeReplacement])];
+    /// <summary>Gets the scenarios that apply to a single server.</summary>
+    public static IReadOnlyList<DrillScenario> Scenarios { get; } =
+        [.. All.Where(scenario => scenario.Name is not ("node-replacement" or "primary-crash"))];
 
     public static IReadOnlyList<App> Apps { get; } =
     [
@@ -62,7 +65,7 @@ internal static class Catalog
         new("output-cache", "Aspire client 13.6.5, output caching 10.0.15", Quit),
         new("distributed-cache", "IDistributedCache 10.0.15", Quit),
         new("hybrid-cache", "HybridCache 10.11.1", Quit),
-        new("fusion-cache", "FusionCache 2.9.0", Quit, Background with { Cause = $"gives-up-at-startup/{Client}" }),
+        new("fusion-cache", "FusionCache 2.9.0", Quit, Wait with { Cause = $"gives-up-at-startup/{Client}" }),
         new("data-protection", "Data Protection 10.0.15", Background),
         new("signalr", "SignalR 10.0.15"),
         new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background),
@@ -74,9 +77,9 @@ internal static class Catalog
         new("redislib", "RedisLib, commands and locks") { Paths = ["/", "/lock"] },
         new("redislib-caches", "RedisLib, caches") { Paths = ["/", "/page"] },
         new("ioredis", "ioredis 6.1.0", Reconnect, SocketTimeout) { IsNode = true },
-        new("node-redis", "node-redis 6.4.0", Watchdog) { IsNode = true },
+        new("node-redis", "node-redis 6.4.0", NodeRedisFixes) { IsNode = true },
         new("bullmq", "BullMQ 6.7.6", Reconnect, SocketTimeout) { IsNode = true },
-        new("connect-redis", "connect-redis 10.0.0", Watchdog) { IsNode = true },
+        new("connect-redis", "connect-redis 10.0.0", NodeRedisFixes) { IsNode = true },
         new("socket-io", "Socket.IO Redis adapter 8.3.0", SocketTimeout, HandleRejections) { IsNode = true },
         Older("2.13.23", Quit),
         Older("2.12.14", Quit),

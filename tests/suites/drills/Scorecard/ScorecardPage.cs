@@ -3,8 +3,9 @@ namespace Scorecard;
 /// <summary>Reads and updates the two generated tables in the scorecard. Rows of apps that didn't run are kept.</summary>
 internal sealed class ScorecardPage(string path)
 {
-    private const string ResultsHeader = "| Library | Demoted primary |";
-    private const string FixesHeader = "| Library | Scenario |";
+    private const string ResultsSection = "## Results";
+    private const string FixesSection = "## Fixes";
+    private const string NotRun = "Not run";
 
     private readonly List<string> _lines = [.. File.ReadAllLines(path)];
 
@@ -17,11 +18,11 @@ internal sealed class ScorecardPage(string path)
         _ => "No verdict",
     };
 
-    /// <summary>Returns the recorded outcome, or null if the app has no row.</summary>
+    /// <summary>Returns the recorded outcome, or null if there is none.</summary>
     public DrillOutcome? GetOutcome(App app, DrillScenario scenario) =>
-        GetRows(ResultsHeader, app).FirstOrDefault()?.Split('|', StringSplitOptions.TrimEntries)[2 + GetColumn(scenario)] switch
+        GetCell(app, scenario) switch
         {
-            null => null,
+            NotRun => null,
             "**Fails**" => DrillOutcome.Failed,
             "Exits" => DrillOutcome.Exited,
             "No verdict" => DrillOutcome.Inconclusive,
@@ -31,14 +32,21 @@ internal sealed class ScorecardPage(string path)
     /// <summary>Replaces the rows of the specified apps, and saves the page.</summary>
     public void Record(IReadOnlyDictionary<App, Results> results)
     {
-        Replace(ResultsHeader, app => results.TryGetValue(app, out var own)
-            ? [FormatRow([app.Title, .. Catalog.Scenarios.Select(scenario => Describe(own.Defaults[scenario.Name]))])]
-            : GetRows(ResultsHeader, app));
-        Replace(FixesHeader, app => results.TryGetValue(app, out var own) ? FormatFixes(app, own) : GetRows(FixesHeader, app));
+        string Format(App app, DrillScenario scenario) =>
+            results.TryGetValue(app, out var own) ? Describe(own.Defaults[scenario.Name]) : GetCell(app, scenario);
+
+        // Replace the header after the rows, because GetCell finds a column by its old position.
+        Replace(ResultsSection, app => [FormatRow([app.Title, .. Catalog.Scenarios.Select(scenario => Format(app, scenario))])]);
+        string[] titles = ["Library", .. Catalog.Scenarios.Select(scenario => FormatTitle(scenario.Name))];
+        var header = FindHeader(ResultsSection);
+        _lines[header] = FormatRow(titles);
+        _lines[header + 1] = FormatRow([.. titles.Select(_ => "---")]);
+        Replace(FixesSection, app => results.TryGetValue(app, out var own) ? FormatFixes(app, own) : GetRows(FixesSection, app));
         File.WriteAllText(path, $"{string.Join('\n', _lines)}\n");
     }
 
-    private static int GetColumn(DrillScenario scenario) => Catalog.Scenarios.Index().First(one => one.Item == scenario).Index;
+    private static string FormatTitle(string name) =>
+        (char.ToUpperInvariant(name[0]) + name[1..]).Replace('-', ' ').Replace("readonly", "READONLY").Replace("redis", "Redis");
 
     private static string FormatRow(params string[] cells) => $"| {string.Join(" | ", cells)} |";
 
@@ -53,29 +61,38 @@ internal sealed class ScorecardPage(string path)
     /// <summary>Returns a link to the section that describes a fix. The section's anchor is the name of the fix.</summary>
     private static string FormatLink(Fix fix)
     {
-        var heading = (char.ToUpperInvariant(fix.Name[0]) + fix.Name[1..]).Replace('-', ' ').Replace("readonly", "READONLY")
-            .Replace("redis", "Redis");
         var upgrade = fix.Upgrade is null ? null : $" {(fix.Name == "upgrade" ? "to" : "with")} StackExchange.Redis {fix.Upgrade}";
-        return $"[{heading}](#{fix.Name}){upgrade}";
+        return $"[{FormatTitle(fix.Name)}](#{fix.Name}){upgrade}";
     }
 
-    private (int Start, int Count) FindRows(string header)
+    private string GetCell(App app, DrillScenario scenario)
     {
-        var index = _lines.FindIndex(line => line.StartsWith(header, StringComparison.Ordinal));
-        var start = index >= 0 ? index + 2 : throw new InvalidDataException($"{path} has no table that starts with '{header}'.");
+        static string[] Split(string row) => row.Split('|', StringSplitOptions.TrimEntries);
+        var column = Array.IndexOf(Split(_lines[FindHeader(ResultsSection)]), FormatTitle(scenario.Name));
+        return column >= 0 && GetRows(ResultsSection, app) is [var row] ? Split(row)[column] : NotRun;
+    }
+
+    private int FindHeader(string section) =>
+        _lines.IndexOf(section) is >= 0 and var start && _lines.FindIndex(start, line => line.StartsWith('|')) is >= 0 and var header
+            ? header
+            : throw new InvalidDataException($"{path} has no table under '{section}'.");
+
+    private (int Start, int Count) FindRows(string section)
+    {
+        var start = FindHeader(section) + 2;
         return (start, _lines.Skip(start).TakeWhile(line => line.StartsWith('|')).Count());
     }
 
-    private List<string> GetRows(string header, App app)
+    private List<string> GetRows(string section, App app)
     {
-        var (start, count) = FindRows(header);
+        var (start, count) = FindRows(section);
         return _lines.GetRange(start, count).FindAll(line => line.StartsWith(FormatRow(app.Title), StringComparison.Ordinal));
     }
 
-    private void Replace(string header, Func<App, IEnumerable<string>> getRows)
+    private void Replace(string section, Func<App, IEnumerable<string>> getRows)
     {
         string[] rows = [.. Catalog.Apps.SelectMany(getRows)];
-        var (start, count) = FindRows(header);
+        var (start, count) = FindRows(section);
         _lines.RemoveRange(start, count);
         _lines.InsertRange(start, rows);
     }

@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import express from 'express';
+import { detectSilence, followPrimary, handleErrors, reconnectOnError, startWatchdog } from './fixes.mjs';
 
 const { app: name, fix } = parseArgs({ options: { app: { type: 'string' }, fix: { type: 'string' } } }).values;
 const url = process.env.CACHE_URI;
@@ -13,27 +14,21 @@ const ignore = () => {};
 let next = 0;
 
 const ioredisOptions = {
-  'reconnect-on-error': { reconnectOnError: e => e.message.includes('READONLY') },
-  'socket-timeout': { socketTimeout: 15000 },
+  'reconnect-on-error': { reconnectOnError },
+  'socket-timeout': detectSilence(name === 'bullmq' ? 10 : 0),
 }[fix] ?? {};
-
-if (fix === 'handle-rejections') process.on('unhandledRejection', console.error);
 
 async function connectIoredis() {
   const { Redis } = await import('ioredis');
-  return new Redis(url, ioredisOptions).on('error', log);
+  const client = new Redis(url, ioredisOptions);
+  return fix === 'handle-rejections' ? handleErrors(client) : client.on('error', log);
 }
 
 async function connectNodeRedis() {
   const { createClient } = await import('redis');
   const client = await createClient({ url }).on('error', log).connect();
-  if (fix === 'watchdog') {
-    setInterval(async () => {
-      if (!client.isReady || client.isPubSubActive) return;
-      const role = await Promise.race([client.role().then(r => r.role, () => {}), new Promise(r => setTimeout(r, 4000))]);
-      if (role !== 'master' && client.isReady) { client.destroy(); await client.connect().catch(console.error); }
-    }, 5000);
-  }
+  if (fix === 'follow-primary') followPrimary(client);
+  if (fix === 'watchdog') startWatchdog(client, 0);
   return client;
 }
 

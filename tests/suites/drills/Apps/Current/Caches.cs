@@ -24,7 +24,7 @@ internal sealed class OutputCacheApp : SampleApp
     {
         if (QuitsOnReadOnly)
         {
-            QuitOnReadOnly(app.Services.GetRequiredService<IConnectionMultiplexer>());
+            _ = Task.Run(() => app.Services.GetRequiredService<StackExchange.Redis.IConnectionMultiplexer>().QuitOnReadOnlyAsync());
         }
 
         app.UseOutputCache();

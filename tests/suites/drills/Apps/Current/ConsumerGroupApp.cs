@@ -34,17 +34,14 @@ internal sealed class ConsumerGroupApp : SampleApp
 
     private async Task ConsumeAsync(IDatabase db)
     {
-        var createsGroup = HasFix("create-group") || ConnectsInBackground;
-        try
+        var entries = HasFix("create-group") || ConnectsInBackground
+            ? await db.ReadOrCreateGroupAsync(Stream, Group, "worker", count: 10)
+            : await db.StreamReadGroupAsync(Stream, Group, "worker", ">", count: 10);
+
+        // A read that times out leaves its entries pending.
+        foreach (var entry in entries.Length > 0 ? entries : await db.StreamReadGroupAsync(Stream, Group, "worker", "0", count: 10))
         {
-            foreach (var entry in await db.StreamReadGroupAsync(Stream, Group, "worker", ">", 10))
-            {
-                await db.StreamAcknowledgeAsync(Stream, Group, entry.Id);
-            }
-        }
-        catch (RedisServerException e) when (createsGroup && e.Message.StartsWith("NOGROUP", StringComparison.Ordinal))
-        {
-            CreateGroup(db);
+            await db.StreamAcknowledgeAsync(Stream, Group, entry.Id);
         }
     }
 }

@@ -30,7 +30,7 @@ internal abstract class SampleApp
             + (ConnectsInBackground ? ",abortConnect=false" : HasFix("keep-alive") ? ",keepAlive=10" : null);
         if (HasFix("wait-for-redis"))
         {
-            await WaitForRedisAsync();
+            await RedisStartup.WaitForRedisAsync(ConnectionString);
         }
 
         AddServices(builder);
@@ -38,14 +38,6 @@ internal abstract class SampleApp
         Map(app);
         await app.RunAsync();
     }
-
-    protected static void QuitOnReadOnly(IConnectionMultiplexer redis) => redis.ErrorMessage += (_, e) =>
-    {
-        if (e.Message.StartsWith("READONLY", StringComparison.Ordinal))
-        {
-            redis.GetServer(e.EndPoint).Execute("QUIT", [], CommandFlags.FireAndForget);
-        }
-    };
 
     /// <summary>Repeats a step in the background, even if it throws.</summary>
     protected static void Repeat(Func<Task> step) => _ = Task.Run(async () =>
@@ -79,7 +71,7 @@ internal abstract class SampleApp
         var redis = ConnectionMultiplexer.Connect(ConnectionString);
         if (QuitsOnReadOnly)
         {
-            QuitOnReadOnly(redis);
+            _ = redis.QuitOnReadOnlyAsync();
         }
 
         return redis;
@@ -87,14 +79,4 @@ internal abstract class SampleApp
 
     /// <summary>Returns a factory for a library that otherwise creates its own multiplexer, or null if no fix needs one.</summary>
     protected Func<Task<IConnectionMultiplexer>>? GetMultiplexerFactory() => QuitsOnReadOnly ? () => Task.FromResult(Connect()) : null;
-
-    private async Task WaitForRedisAsync()
-    {
-        using var redis = await ConnectionMultiplexer.ConnectAsync($"{ConnectionString},abortConnect=false");
-        using var timer = new PeriodicTimer(PollInterval);
-        while (!redis.IsConnected)
-        {
-            await timer.WaitForNextTickAsync();
-        }
-    }
 }

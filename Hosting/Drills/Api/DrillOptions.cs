@@ -1,0 +1,154 @@
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Requests;
+
+namespace RedisTopologies;
+
+/// <summary>Specifies the scenarios of a drill, the traffic that it sends, its budgets, and the findings that it accepts.</summary>
+public sealed class DrillOptions
+{
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(3);
+
+    /// <summary>The longest baseline, outage, or recovery timeout. It limits the number of samples that a drill keeps.</summary>
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(10);
+
+    /// <summary>Gets or sets the scenarios. The default is <see cref="DrillScenario.All"/>. Those that don't apply are skipped.</summary>
+    public IReadOnlyList<DrillScenario> Scenarios
+    {
+        get;
+        set => field = value is { Count: > 0 } ? value : throw new ArgumentException("Specify at least one scenario.", nameof(value));
+    } = DrillScenario.All;
+
+    /// <summary>
+    /// Gets or sets how long the apps are watched before the first fault, from 3 seconds to 10 minutes. The default is 12 seconds. Work is
+    /// judged only if it recurs throughout this time, so use more than twice the interval of the slowest work.
+    /// </summary>
+    public TimeSpan Baseline { get; set => field = Validate(value); } = TimeSpan.FromSeconds(12);
+
+    /// <summary>
+    /// Gets or sets the time that an app has to recover after a fault has ended, from 3 seconds to 10 minutes. The default is 90 seconds,
+    /// because StackExchange.Redis needs about 60 seconds to detect a silent connection.
+    /// </summary>
+    public TimeSpan RecoveryTimeout { get; set => field = Validate(value); } = TimeSpan.FromSeconds(90);
+
+    /// <summary>
+    /// Gets or sets how long Redis is down in <see cref="DrillScenario.Outage"/>, <see cref="DrillScenario.DownAtStartup"/>, and
+    /// <see cref="DrillScenario.PrimaryCrash"/>, from 3 seconds to 10 minutes. The default is 15 seconds, as in an unplanned failover.
+    /// </summary>
+    public TimeSpan OutageDuration { get; set => field = Validate(value); } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// Gets or sets the highest error rate that each request may have in a scenario, from 0 to 1. For example, 0.01 allows 1%. The default
+    /// is <see langword="null"/>, which reports errors during a fault without failing the drill.
+    /// </summary>
+    public double? MaxErrors { get; set => field = ValidateErrors(value); }
+
+    /// <summary>
+    /// Gets or sets the longest time that any request may take in a scenario, from 1 millisecond to 30 seconds. The default is
+    /// <see langword="null"/>, which reports slow requests during a fault without failing the drill.
+    /// </summary>
+    public TimeSpan? MaxLatency { get; set => field = ValidateLatency(value); }
+
+    /// <summary>
+    /// Gets or sets a callback that uses the app and throws if that fails. It is called every second, even if an earlier call is still
+    /// running, and its token is canceled after 10 seconds. Its results are reported for a resource named <c>(traffic)</c>.
+    /// </summary>
+    public Func<CancellationToken, Task>? Traffic { get; set; }
+
+    /// <summary>Gets or sets the directory for the reports. The default is <c>TestResults</c> in the build output directory.</summary>
+    public string? ReportDirectory { get; set; }
+
+    internal List<RequestSource> Requests { get; } = [];
+
+    internal HashSet<AcceptedResult> Accepted { get; } = [];
+
+    /// <summary>Gets the budgets of individual requests, keyed by <c>resource:label</c>.</summary>
+    internal Dictionary<string, (double? MaxErrors, TimeSpan? MaxLatency)> Budgets { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Adds an HTTP request that is sent to a resource every second.</summary>
+    /// <param name="resource">The name of a resource that has an HTTP endpoint.</param>
+    /// <param name="request">A path, optionally preceded by a method, such as <c>/products</c> or <c>POST /orders</c>.</param>
+    /// <param name="json">The JSON body, or <see langword="null"/> for none.</param>
+    /// <returns>The same options.</returns>
+    /// <exception cref="DistributedApplicationException">The request isn't a path, or a method and a path.</exception>
+    public DrillOptions AddRequest(string resource, string request, string? json = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        ArgumentNullException.ThrowIfNull(request);
+        Requests.Add(new(resource, DrillRequest.Parse(request, json), File: null));
+        return this;
+    }
+
+    /// <summary>Adds the requests in an <c>.http</c> file. Each is sent every second, to the resource instead of its own host.</summary>
+    /// <param name="resource">The name of a resource that has an HTTP endpoint.</param>
+    /// <param name="path">The path of the file. A relative path starts from the resource's project or the AppHost's directory.</param>
+    /// <returns>The same options.</returns>
+    public DrillOptions AddHttpFile(string resource, string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        Requests.Add(new(resource, Request: null, path));
+        return this;
+    }
+
+    /// <summary>Accepts a known finding or an inconclusive result. It is still reported, but it doesn't fail the drill.</summary>
+    /// <param name="resource">The name of the resource.</param>
+    /// <param name="scenario">The scenario, or <see langword="null"/> for all scenarios.</param>
+    /// <returns>The same options.</returns>
+    public DrillOptions Accept(string resource, DrillScenario? scenario = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        Accepted.Add(new(resource, scenario, Cause: null));
+        return this;
+    }
+
+    /// <summary>Accepts the findings that have one cause. Any other finding in the same scenario still fails the drill.</summary>
+    /// <param name="resource">The name of the resource.</param>
+    /// <param name="cause">A <see cref="DrillCause.Id"/> with or without its details, or <c>exit</c> for any exit.</param>
+    /// <param name="scenario">The scenario, or <see langword="null"/> for all scenarios.</param>
+    /// <returns>The same options.</returns>
+    public DrillOptions AcceptCause(string resource, string cause, DrillScenario? scenario = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        ArgumentException.ThrowIfNullOrEmpty(cause);
+        Accepted.Add(new(resource, scenario, cause));
+        return this;
+    }
+
+    /// <summary>Sets the budget of one request, which must also be added to the drill.</summary>
+    /// <param name="resource">The name of the resource that receives the request.</param>
+    /// <param name="request">The request as you added it or as the report names it, such as <c>/cart</c> or <c>POST /orders</c>.</param>
+    /// <param name="maxErrors">The highest error rate from 0 to 1, or <see langword="null"/> to use <see cref="MaxErrors"/>.</param>
+    /// <param name="maxLatency">The highest latency, or <see langword="null"/> to use <see cref="MaxLatency"/>.</param>
+    /// <returns>The same options.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">A limit is out of range.</exception>
+    public DrillOptions SetBudget(string resource, string request, double? maxErrors = null, TimeSpan? maxLatency = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        ArgumentException.ThrowIfNullOrEmpty(request);
+        var label = $"{(request[0] == '/' ? "GET " : null)}{request.Split('?')[0]}";
+        Budgets[$"{resource}:{label}"] = (ValidateErrors(maxErrors), ValidateLatency(maxLatency));
+        return this;
+    }
+
+    internal (double? MaxErrors, TimeSpan? MaxLatency) GetBudget(string resource, string label)
+    {
+        var own = Budgets.GetValueOrDefault($"{resource}:{label}");
+        return (own.MaxErrors ?? MaxErrors, own.MaxLatency ?? MaxLatency);
+    }
+
+    /// <inheritdoc cref="AcceptedResult.Matches"/>
+    internal bool IsAccepted(string resource, string scenario, string? cause) =>
+        Accepted.Any(one => one.Matches(resource, scenario, cause));
+
+    private static double? ValidateErrors(double? value) => value is null or (>= 0 and <= 1)
+        ? value
+        : throw new ArgumentOutOfRangeException(nameof(value), value, "The error rate must be from 0 to 1. For 1%, specify 0.01.");
+
+    private static TimeSpan? ValidateLatency(TimeSpan? value) => value?.TotalMilliseconds < 1 || value > RequestLoop.DefaultTimeout
+        ? throw new ArgumentOutOfRangeException(nameof(value), value, $"The latency must be from 1 ms to {RequestLoop.DefaultTimeout:c}.")
+        : value;
+
+    private static TimeSpan Validate(TimeSpan value) => value >= MinDuration && value <= MaxDuration
+        ? value
+        : throw new ArgumentOutOfRangeException(nameof(value), value, $"The time must be from {MinDuration:c} to {MaxDuration:c}.");
+}

@@ -1,0 +1,98 @@
+using System.Text.Json;
+using RedisTopologies.Hosting.Drills.Causes;
+
+namespace RedisTopologies.Hosting.Drills.Apps;
+
+/// <summary>Infers an app's language and Redis clients.</summary>
+internal static class AppProfiler
+{
+    /// <summary>The number of directories that are searched for a package. A workspace installs packages a few levels up.</summary>
+    private const int MaxDirectories = 4;
+
+    /// <summary>The maximum size of a <c>package.json</c> file, more than ten times that of the clients.</summary>
+    private const int MaxManifestBytes = 64 * 1024;
+
+    private static readonly (string Package, string Client)[] NodeClients = [("ioredis", "ioredis"), ("redis", "node-redis")];
+
+    /// <summary>Returns the profile of an app. Files that can't be read are ignored.</summary>
+    /// <param name="resource">The app's resource, or null if it has none.</param>
+    /// <param name="reported">The clients that have identified themselves to the server.</param>
+    public static AppProfile Describe(IResource? resource, IReadOnlyList<ClientLibrary> reported)
+    {
+        if (reported.Select(KnownClient.Find).FirstOrDefault(client => client is not null) is { } known)
+        {
+            return new(known.Language, reported);
+        }
+
+        var executable = resource?.Annotations.OfType<ExecutableAnnotation>().LastOrDefault();
+        var language = FromType(resource?.GetType()) ?? FromCommand(executable?.Command);
+        return language == AppLanguage.Node && reported.Count == 0 && executable is not null
+            ? new(language, FindNodeClient(executable.WorkingDirectory))
+            : new(language, reported);
+    }
+
+    /// <summary>Matches a resource type by name, because this package doesn't reference the integrations that define the types.</summary>
+    private static AppLanguage? FromType(Type? type) => type?.Name switch
+    {
+        null => null,
+        nameof(ProjectResource) => AppLanguage.DotNet,
+        "JavaScriptAppResource" or "NodeAppResource" => AppLanguage.Node,
+        "PythonAppResource" => AppLanguage.Python,
+        "JavaAppResource" or "JavaAppExecutableResource" or "JavaAppContainerResource" => AppLanguage.Java,
+        "GoAppResource" or "GolangAppExecutableResource" => AppLanguage.Go,
+        _ => FromType(type.BaseType),
+    };
+
+    private static AppLanguage FromCommand(string? command) => Path.GetFileName(command)?.Split('.')[0].ToLowerInvariant() switch
+    {
+        "dotnet" => AppLanguage.DotNet,
+        "node" or "nodejs" or "npm" or "npx" or "pnpm" or "yarn" or "tsx" or "ts-node" or "nodemon" => AppLanguage.Node,
+        "python" or "python3" or "py" or "uv" or "poetry" or "gunicorn" or "uvicorn" or "flask" or "celery" or "rq" => AppLanguage.Python,
+        "ruby" or "ruby3" or "bundle" or "rails" or "rake" or "puma" or "sidekiq" => AppLanguage.Ruby,
+        "java" or "mvn" or "mvnw" or "gradle" or "gradlew" => AppLanguage.Java,
+        "go" => AppLanguage.Go,
+        _ => AppLanguage.Unknown,
+    };
+
+    /// <summary>Returns the nearest installed client, or none if there are several, because the app could use any of them.</summary>
+    private static ClientLibrary[] FindNodeClient(string? directory)
+    {
+        directory = directory is null ? null : Path.TrimEndingDirectorySeparator(directory);
+        for (var i = 0; i < MaxDirectories && !string.IsNullOrEmpty(directory); i++, directory = Path.GetDirectoryName(directory))
+        {
+            var installed = NodeClients
+                .Select(one => new ClientLibrary(one.Client, ReadVersion(Path.Join(directory, "node_modules", one.Package))))
+                .Where(client => client.Version is not null)
+                .ToArray();
+            if (installed.Length > 0)
+            {
+                return installed.Length == 1 ? installed : [];
+            }
+        }
+
+        return [];
+    }
+
+    private static string? ReadVersion(string package)
+    {
+        try
+        {
+            // A pipe or a device has a length of zero, and reading it could block.
+            var link = new FileInfo(Path.Join(package, "package.json"));
+            var file = link.LinkTarget is null ? link : link.ResolveLinkTarget(returnFinalTarget: true);
+            if (file is not FileInfo { Exists: true, Length: > 0 and <= MaxManifestBytes })
+            {
+                return null;
+            }
+
+            var manifest = JsonSerializer.Deserialize<Manifest>(File.ReadAllText(file.FullName), JsonSerializerOptions.Web);
+            return Version.TryParse(manifest?.Version?.Split('-', '+')[0], out var version) ? version.ToString() : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Manifest(string? Version);
+}

@@ -1,0 +1,128 @@
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Baselines;
+
+/// <summary>Describes what an app does when nothing fails.</summary>
+/// <remarks>
+/// The first run decides what is watched. Control runs on fresh data widen the range of normal behavior, and remove work that ends by
+/// itself. A control run is disregarded for work that never looks normal in it, because damage outside Redis can outlast a restart.
+/// </remarks>
+internal sealed class Baseline
+{
+    /// <summary>The number of equal parts of a run. Something recurs if it happens in each of them.</summary>
+    private const int Parts = 3;
+
+    /// <summary>The gap up to which work is frequent enough to wait for it after a restart, in seconds.</summary>
+    private const double MaxFrequentGap = 4;
+
+    /// <summary>Initializes a new instance from the baseline phase, followed by any control runs.</summary>
+    public Baseline(AppTimeline app, IReadOnlyList<Period> runs)
+    {
+        Runs = [runs[0], .. runs.Skip(1).Where(run => !run.Samples[^1].IsDown)];
+        Signal[] recurring = [.. First.Signals.Where(Recurs)];
+
+        // The signal for all keys is needed only if the keys vary too much for any one pattern to recur.
+        Work = recurring.Except(recurring.Where(signal => signal.Pattern is not null).Select(signal => signal with { Pattern = null }))
+            .Select(signal => (signal, Work: new WorkBaseline(GetRuns(signal))))
+            .Where(one => !one.Work.HasFinished && !IsChance(one.signal)).ToDictionary();
+        Subscriptions = (
+            from signal in First.Signals
+            where signal.Kind == SignalKind.Subscription
+            let counts = GetRuns(signal).SelectMany(run => run.Waiting).ToArray()
+            where counts.Min() > 0
+            select (signal, (counts.Min(), counts.Max()))).ToDictionary();
+        Requests = app.Requests.Keys.Where(label => Succeeds(label, First)).ToDictionary(label => label, DescribeRequest);
+        FailingRequests = app.Requests.Keys.Except(Requests.Keys).ToDictionary(
+            label => label,
+            label => First.GetRequests(label).LastOrDefault(one => one is { IsSuccess: false, Status: not null })?.Status ?? "too slow");
+        Errors = First.Samples.SelectMany(sample => sample.Errors.Select(error => error.Code).Concat(sample.LoggedErrors)).ToHashSet();
+    }
+
+    public IReadOnlyList<Period> Runs { get; }
+
+    public Period First => Runs[0];
+
+    /// <summary>Gets the recurring commands and messages.</summary>
+    public IReadOnlyDictionary<Signal, WorkBaseline> Work { get; }
+
+    /// <summary>Gets the subscriptions that lasted throughout, each with the range of its count.</summary>
+    public IReadOnlyDictionary<Signal, (int Min, int Max)> Subscriptions { get; }
+
+    /// <summary>Gets the requests that succeeded regularly, keyed by label.</summary>
+    public IReadOnlyDictionary<string, RequestBaseline> Requests { get; }
+
+    /// <summary>Gets the last status of each request that didn't succeed regularly, keyed by label.</summary>
+    public IReadOnlyDictionary<string, string> FailingRequests { get; }
+
+    /// <summary>Gets the error codes and logged errors that appeared without a fault.</summary>
+    public IReadOnlySet<string> Errors { get; }
+
+    public bool IsRunning => !First.Samples[^1].IsDown;
+
+    public bool IsHealthy => !First.Samples.Any(sample => sample.IsUnhealthy);
+
+    /// <summary>Gets the commands, messages, and subscriptions that can show a recovery.</summary>
+    public IEnumerable<Signal> Watched => Work.Keys.Where(signal => signal.IsWork).Concat(Subscriptions.Keys);
+
+    public bool WatchesRedis => Watched.Any();
+
+    public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
+
+    /// <summary>Returns the series of a watched signal in a period, including any signals that have taken its place.</summary>
+    public Series GetSeries(Signal signal, Period period) =>
+        period.GetSeries(GetSubstitutes(signal, period).Append(signal).Union(GetVariants(signal, period)));
+
+    /// <summary>
+    /// Returns the new signals that do the work of one that has ended. A restarted app can use keys with a new ID, and a client can choose
+    /// another command for the same write.
+    /// </summary>
+    public IEnumerable<Signal> GetSubstitutes(Signal signal, Period period) =>
+        signal.Pattern is null || period.GetSeries(signal).IdleTime < period.Duration / 2
+            ? []
+            : period.Signals.Where(other => other.Kind == signal.Kind && other.Database == signal.Database && other.Pattern is not null
+                && (other.Command == signal.Command || (other.Kind == SignalKind.Write && other.Pattern == signal.Pattern))
+                && !First.Has(other));
+
+    /// <summary>Returns the subscriptions and the frequent work that don't occur in a period.</summary>
+    public IEnumerable<Signal> GetMissing(Period period) => Watched.Where(signal =>
+        Work.GetValueOrDefault(signal) is null or { IsRegular: true, Gap: <= MaxFrequentGap } 
+        && GetSeries(signal, period).Sightings.Length == 0);
+
+    private static bool IsInEachPart(IEnumerable<double> times, Period run) =>
+        times.Select(time => Math.Min((int)((time - run.Start) * Parts / run.Duration), Parts - 1)).Distinct().Count() == Parts;
+
+    private static bool Succeeds(string label, Period run) => run.GetRequests(label) is var results
+        && Array.Exists(results, result => result.IsSuccess)
+        && IsInEachPart(results.Where(result => result.IsSuccess || result.Status is null).Select(result => result.Start), run);
+
+    /// <summary>Determines whether sightings are too far apart to appear in each part, but may continue at the same pace.</summary>
+    private static bool IsPeriodic(Series series) => series.LongestGap >= (series.Duration / (Parts + 1)) - (AppSample.Interval / 2)
+        && Math.Max(series.Sightings[0] - series.Start, series.IdleTime) <= series.LongestGap + AppSample.Interval;
+
+    /// <summary>Returns the signals that are counted with another one, because a random ID sometimes looks like a word.</summary>
+    private IEnumerable<Signal> GetVariants(Signal signal, Period period) => period.Signals.Where(other =>
+        signal.Kind == SignalKind.Subscription ? signal.Covers(other) || other.Covers(signal) : !First.Has(other) && signal.Covers(other));
+
+    private bool Recurs(Signal signal) => First.GetSeries(signal) is var series && signal.Kind switch
+    {
+        SignalKind.Subscription or SignalKind.Miss => false,
+
+        // Health checks and keepalives are less frequent, and can pause while there is other traffic.
+        SignalKind.Heartbeat => WorkBaseline.IsContinuous(series),
+        _ => IsInEachPart(series.Sightings.Select(time => time - (AppSample.Interval / 2)), First) || IsPeriodic(series),
+    };
+
+    /// <summary>Determines whether a read only seemed periodic, because it happened twice and then never in a control run.</summary>
+    private bool IsChance(Signal signal) =>
+        signal.Kind == SignalKind.Read && Runs.Count > 1 && GetRuns(signal) is [{ Sightings.Length: <= 2 }];
+
+    private RequestBaseline DescribeRequest(string label)
+    {
+        var runs = Runs.Where(run => Succeeds(label, run))
+            .Select(run => Array.FindAll(run.GetRequests(label), one => one.Status is not null));
+        var first = new RequestBaseline(runs.First());
+        return new([.. runs.Where(first.Resembles).SelectMany(results => results)]);
+    }
+
+    private Series[] GetRuns(Signal signal) => [.. Runs.Select(run => GetSeries(signal, run)).Where(series => series.Sightings.Length > 0)];
+}

@@ -1,0 +1,32 @@
+using RedisTopologies.Hosting.Drills.Causes;
+
+namespace RedisTopologies.Hosting.Drills.Checks;
+
+/// <summary>Checks that the app doesn't stay on a demoted primary. A client may reject writes itself, so the errors can stop.</summary>
+internal static class ReplicaCheck
+{
+    public static IEnumerable<CheckResult> Run(Trial trial)
+    {
+        if (trial.Last.Connections.OnReplica == 0
+            || trial.Whole.Samples.LastOrDefault(sample => sample.Errors.Any(error => error.Code == "READONLY")) is not { } rejected)
+        {
+            yield break;
+        }
+
+        // An idle connection does no harm. An app that rarely writes may have reconnected without having written since.
+        var since = trial.App.GetPeriod(rejected.Time, trial.Now);
+        var hasWritten = since.Signals.Any(signal => signal.IsStored);
+        var isNormal = trial.Baseline.WatchesWrites
+            ? hasWritten && !StoppedWorkCheck.GetStopped(trial).Any(signal => signal.IsStored)
+            : hasWritten || since.Samples.Append(rejected).Any(sample => sample.Connections.Opened > 0);
+        yield return new(
+            CheckResult.Decide(isNormal, trial.After.Duration >= Trial.LastingTime),
+            "READONLY",
+            "It keeps a connection to a replica, which rejects writes with READONLY.")
+        {
+            Cause = KnownCauses.StaysOnReplica(trial.App.Profile),
+            Needs = hasWritten ? Confirmation.Control : Confirmation.None,
+            Role = FailureRole.RootCause,
+        };
+    }
+}

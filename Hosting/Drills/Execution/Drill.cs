@@ -1,0 +1,167 @@
+using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Reports;
+using RedisTopologies.Hosting.Drills.Timeline;
+using RedisTopologies.Hosting.Running;
+
+namespace RedisTopologies.Hosting.Drills.Execution;
+
+/// <summary>Runs the phases of a drill: the baseline, a trial of each scenario, and the runs that confirm its findings.</summary>
+internal sealed class Drill
+{
+    /// <summary>The total seconds that healthy apps are watched after their recoveries. Fewer scenarios leave more time for each.</summary>
+    private const double TotalSettleTime = 54;
+
+    /// <summary>The limits for one scenario's share of that time: in seconds, and as a multiple of the baseline.</summary>
+    private static readonly (double Min, double MaxBaselines) SettleTime = (6, 1.5);
+
+    /// <summary>
+    /// The limits for a control run, in seconds. The first one is short, because a later trial often makes a long one unnecessary.
+    /// </summary>
+    private static readonly (double Min, double MaxFirst, double Max) ControlTime = (25, 50, 180);
+
+    private readonly DrillOptions _options;
+    private readonly DrillScenario[] _scenarios;
+    private readonly Judge _judge;
+    private readonly DrillSession _session;
+    private bool _needsRestart;
+
+    /// <summary>Initializes a new instance in which every result is pending.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="options">The options of the drill.</param>
+    /// <param name="apps">The apps.</param>
+    /// <param name="announce">Receives a sentence for each step, finding, and warning.</param>
+    /// <exception cref="DistributedApplicationException">No selected scenario applies.</exception>
+    public Drill(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, Action<string> announce)
+    {
+        var selected = DrillScenario.All.Prepend(DrillScenario.NoFault).Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
+        var infos = Array.ConvertAll(
+            selected, one => new DrillScenarioInfo(one.Name, one.Description, one.Definition.GetSkipReason(topology.Plan)));
+        (_options, _scenarios) = (options, [.. selected.Where((_, index) => infos[index].SkipReason is null)]);
+        if (_scenarios.Length == 0)
+        {
+            var reasons = infos.Select(one => $"{one.Name}: {one.SkipReason}");
+            throw new DistributedApplicationException($"No selected scenario applies to {topology.Name}. {string.Join(' ', reasons)}");
+        }
+
+        var clock = new DrillClock(topology.Services.Time);
+        _judge = new(new()
+        {
+            Start = clock.Start,
+            RecoveryTimeout = options.RecoveryTimeout.TotalSeconds,
+            SettleTime = Math.Min(
+                Math.Max(TotalSettleTime / _scenarios.Length, SettleTime.Min), SettleTime.MaxBaselines * options.Baseline.TotalSeconds),
+            Apps = [.. apps.Select(app => app.Timeline)],
+        });
+        Progress = new(new ReportBuilder(topology.Name, infos, _judge, options), clock, announce);
+        _session = new(topology, apps, clock, Progress);
+    }
+
+    public DrillProgress Progress { get; }
+
+    public DrillTimeline Timeline => _judge.Timeline;
+
+    /// <summary>Gets the seconds for which the apps must run without a fault to confirm the findings, or null if there's no need.</summary>
+    private double? ControlAge => Progress.Verdicts.Max(verdict => verdict.ControlAge);
+
+    /// <summary>Runs the drill. Failures and a cancellation are recorded in the report, and never thrown.</summary>
+    public async Task<DrillReport> RunAsync(CancellationToken cancellationToken)
+    {
+        var topology = _session.Topology;
+        try
+        {
+            foreach (var name in AppFinder.FindOmitted(topology, _session.Apps))
+            {
+                Progress.Warn($"{name} references {topology.Name}, but isn't part of the drill, because it wasn't running.");
+            }
+
+            Progress.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");
+            await _session.RunAsync(RunPhasesAsync, cancellationToken).ConfigureAwait(false);
+            return Progress.Finish(HasWork() ? null : $"The drill of {topology.Name} is inconclusive, because there was nothing to watch.");
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return Progress.Finish("The drill was canceled.");
+        }
+        catch (Exception failure)
+        {
+            return Progress.Finish($"The drill stopped: {topology.Controller.ReplaceAddresses(failure.Message).TrimEnd('.')}.");
+        }
+    }
+
+    private bool HasWork() => Timeline.Apps.Any(app => _judge.GetBaseline(app) is { WatchesRedis: true } or { Requests.Count: > 0 });
+
+    private async Task RunPhasesAsync(CancellationToken cancellationToken)
+    {
+        await new AppStartup(_session, _judge).RunAsync(cancellationToken).ConfigureAwait(false);
+        Progress.Begin("Recording the baseline.");
+        await RecordAsync(PhaseKind.Baseline, _options.Baseline.TotalSeconds, cancellationToken).ConfigureAwait(false);
+        foreach (var (index, scenario) in _scenarios.Index().TakeWhile(_ => HasWork()))
+        {
+            await RunTrialAsync(scenario, $"Running {scenario} ({index + 1} of {_scenarios.Length}).", cancellationToken)
+                .ConfigureAwait(false);
+            if (ControlAge is { } age && !Timeline.GetCompleted(PhaseKind.Control).Any())
+            {
+                await RunControlAsync(age <= ControlTime.MaxFirst ? age : 0, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        // A problem that has appeared in two scenarios needs no repetition.
+        foreach (var scenario in _scenarios.Where(one =>
+            Progress.Verdicts.Any(verdict => verdict.NeedsRepetition && verdict.Result.Scenario == one.Name)))
+        {
+            _needsRestart |= Timeline.Phases[^1].Kind != PhaseKind.Control || ControlAge is not null;
+            await RunTrialAsync(scenario, $"Repeating {scenario} to confirm a finding.", cancellationToken).ConfigureAwait(false);
+        }
+
+        var limit = ControlTime.Max + _options.Baseline.TotalSeconds + _options.OutageDuration.TotalSeconds;
+        if (Progress.Verdicts.Select(verdict => verdict.ControlAge).Where(age => age <= limit).Max() is { } longest)
+        {
+            await RunControlAsync(longest, cancellationToken).ConfigureAwait(false);
+        }
+
+        // A request that a fault has left hanging counts as failed only when it times out.
+        var recovered = _session.Recorder.Now - Timeline.SettleTime;
+        var requests = Timeline.Apps.SelectMany(app => app.Requests.Values).SelectMany(results => results);
+        await _session.RecordUntilAsync(
+            () => _needsRestart || !requests.Any(one => one.Status is null && one.Start < recovered),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RunTrialAsync(DrillScenario scenario, string step, CancellationToken cancellationToken)
+    {
+        await (_needsRestart ? RestartAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+        Progress.Begin(step);
+        _needsRestart = !await new TrialRun(_session, _judge, _options, Progress)
+            .RunAsync(scenario.Definition, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Restarts the apps, and records them without a fault until they have run for the specified seconds.</summary>
+    private async Task RunControlAsync(double age, CancellationToken cancellationToken)
+    {
+        await RestartAsync(cancellationToken).ConfigureAwait(false);
+        Progress.Begin("Watching the apps without a fault to confirm a finding.");
+        var remaining = age - (_session.Recorder.Now - _session.Control.StartTime) + AppSample.Interval;
+        await RecordAsync(PhaseKind.Control, new[] { remaining, ControlTime.Min, _options.Baseline.TotalSeconds }.Max(), cancellationToken)
+            .ConfigureAwait(false);
+        _needsRestart = _session.Apps.Any(app => app.HasExited);
+    }
+
+    private async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        Progress.Begin(_session.Servers.IsCopy ? "Restarting the apps on a new copy of the data." : "Restarting the apps.");
+        await _session.Recorder.RecordDuringAsync(_session.ResetAsync(cancellationToken)).ConfigureAwait(false);
+        await new AppStartup(_session, _judge).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RecordAsync(PhaseKind kind, double seconds, CancellationToken cancellationToken)
+    {
+        var recorder = _session.Recorder;
+        var phase = new Phase(kind, recorder.Now) { HasFreshData = kind == PhaseKind.Baseline || _session.Servers.IsCopy };
+        Timeline.Phases.Add(phase);
+        await _session.RecordUntilAsync(() => recorder.Now - phase.Start > seconds - (AppSample.Interval / 2), cancellationToken)
+            .ConfigureAwait(false);
+        phase.End = recorder.Now;
+        Progress.Update();
+    }
+}

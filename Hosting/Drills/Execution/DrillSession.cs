@@ -1,0 +1,183 @@
+using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Recording;
+using RedisTopologies.Hosting.Drills.Requests;
+using RedisTopologies.Hosting.Drills.Servers;
+using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Faults.Callers;
+using RedisTopologies.Hosting.Running;
+
+namespace RedisTopologies.Hosting.Drills.Execution;
+
+/// <summary>Puts the apps under observation, sends their traffic, and restores them afterward.</summary>
+internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<DrilledApp> apps, DrillClock clock, DrillProgress progress)
+{
+    /// <summary>The time that the apps have to start again after the drill.</summary>
+    private static readonly TimeSpan RestoreTimeout = TimeSpan.FromSeconds(90);
+
+    /// <summary>The interval at which queues are inspected. It's out of step with common timers.</summary>
+    private static readonly TimeSpan QueueInterval = TimeSpan.FromMilliseconds(730);
+
+    /// <summary>The interval at which processes are inspected. It's longer, because listing them is expensive.</summary>
+    private static readonly TimeSpan ProcessInterval = TimeSpan.FromSeconds(2);
+
+    private ClientRecorder? _clients;
+
+    public RunningTopology Topology => topology;
+
+    public IReadOnlyList<DrilledApp> Apps => apps;
+
+    public DrillClock Clock => clock;
+
+    public AppControl Control { get; } = new(apps, topology.Services, clock);
+
+    public DrillServers Servers { get; } = new(topology);
+
+    public ClientRecorder Clients => _clients ?? throw new InvalidOperationException("The session hasn't started.");
+
+    public TimelineRecorder Recorder => field ??= new(apps, Clients, clock);
+
+    /// <summary>Starts the session, runs an action, and ends the session even if the action fails or is canceled.</summary>
+    /// <param name="action">The action. It must start the apps, which are stopped so that their handshakes are recorded.</param>
+    /// <param name="cancellationToken">A token to cancel the start and the action.</param>
+    public async Task RunAsync(Func<CancellationToken, Task> action, CancellationToken cancellationToken)
+    {
+        var shutdown = topology.Services.Lifetime.ApplicationStopping;
+        using var following = CancellationTokenSource.CreateLinkedTokenSource(shutdown);
+        using var sending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var hasStoppedApps = false;
+        try
+        {
+            await Control.FollowAsync(following.Token).ConfigureAwait(false);
+            _ = RepeatAsync(ProcessInterval, Control.Reaper.UpdateAsync, following.Token);
+            await (Servers.IsCopy ? Servers.StartCopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+            var owners = new OwnerLookup(apps, ProcessLookup.Create(topology.Plan, topology.Services.Notifications), clock.Time);
+            var commands = await Servers.ListCommandsAsync(cancellationToken).ConfigureAwait(false);
+            _clients = new(commands, owners.FindAsync, Servers.GetTarget, clock.Time);
+
+            hasStoppedApps = true;
+            await Control.StopAsync(cancellationToken).ConfigureAwait(false);
+            await (Servers.IsCopy ? Servers.CopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+            await topology.Controller.FaultRelay!.ObserveClientsAsync(_clients, cancellationToken).ConfigureAwait(false);
+            RequestLoop[] loops = [.. apps.SelectMany(app => app.Requests.Append(app.Health)).OfType<RequestLoop>()];
+            foreach (var (index, loop) in loops.Index())
+            {
+                _ = loop.RunAsync(RequestLoop.Interval * index / loops.Length, clock, sending.Token);
+            }
+
+            _ = FollowQueuesAsync(sending.Token);
+            _ = RepeatAsync(ProcessInterval, Clients.ForgetAbandonedAsync, sending.Token);
+            await action(cancellationToken).ConfigureAwait(false);
+            WarnOfLimitations();
+        }
+        finally
+        {
+            progress.Begin("Restoring the apps.");
+            await sending.CancelAsync().ConfigureAwait(false);
+            await (hasStoppedApps ? RestoreAsync(shutdown) : Servers.StopCopyAsync(shutdown)).ConfigureAwait(false);
+            await following.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Stops the apps. If they use a copy of the data, it's replaced with a new one.</summary>
+    public async Task ResetAsync(CancellationToken cancellationToken)
+    {
+        await Control.StopAsync(cancellationToken).ConfigureAwait(false);
+        if (Servers.IsCopy)
+        {
+            var refusal = await topology.Controller.Faults.InjectAsync(new ClientFault.Refusal(), cancellationToken).ConfigureAwait(false);
+            await using var refusing = refusal.ConfigureAwait(false);
+            await Servers.ResetSettingsAsync(cancellationToken).ConfigureAwait(false);
+            await Servers.CopyAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Takes samples until a condition is true, and throws if a server exits meanwhile.</summary>
+    public Task RecordUntilAsync(Func<bool> condition, CancellationToken cancellationToken) => Recorder.RecordUntilAsync(
+        () =>
+        {
+            Servers.ThrowIfStopped();
+            return condition();
+        },
+        cancellationToken);
+
+    private async Task RepeatAsync(TimeSpan interval, Func<Task> probe, CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(interval, clock.Time);
+        do
+        {
+            try
+            {
+                await probe().ConfigureAwait(false);
+            }
+            catch (Exception failure) when (!stopping.IsCancellationRequested)
+            {
+                progress.Warn($"The drill couldn't always inspect the apps' queues and processes ({failure.GetType().Name}).");
+            }
+        }
+        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false));
+    }
+
+    private async Task FollowQueuesAsync(CancellationToken stopping)
+    {
+        var connections = new QueryConnections(topology.Controller, Servers);
+        await using var open = connections.ConfigureAwait(false);
+        await RepeatAsync(QueueInterval, ReadAsync, stopping).ConfigureAwait(false);
+
+        async Task ReadAsync()
+        {
+            foreach (var app in apps)
+            {
+                var age = clock.GetElapsed(Control.StartTime);
+                app.Queues = await QueueProbe.ReadAsync(app.Traffic.Queues, age, command => connections.TryQueryAsync(command, stopping))
+                    .ConfigureAwait(false);
+            }
+        }
+    }
+
+    private void WarnOfLimitations()
+    {
+        if (Clients.HasUnknownClients)
+        {
+            progress.Warn($"Some connections to {topology.Name} couldn't be attributed to an app, and weren't judged."
+                + (Servers.IsCopy ? " Anything that they wrote was discarded with the copy." : null));
+        }
+
+        if (Clients.HasEmulatedKeepAlive)
+        {
+            progress.Warn(
+                $"{DrillScenario.SilentConnections} reset idle connections after {ClientFault.Silence.KeepAliveTime.TotalSeconds} s, "
+                + "as TCP keepalive would. A drill can check that the client enables keepalive only if the app is a process on Linux.");
+        }
+
+        foreach (var app in apps.Where(app => app.Traffic.HasUnreadableTraffic))
+        {
+            progress.Warn($"{app.Name} has a connection that wasn't judged, because its replies can't be matched with its requests.");
+        }
+    }
+
+    /// <summary>Returns the apps to the user's servers. They're restarted, because they may be stuck or have state from the copy.</summary>
+    private async Task RestoreAsync(CancellationToken shutdown)
+    {
+        try
+        {
+            await Control.StopAsync(shutdown).ConfigureAwait(false);
+        }
+        catch (DistributedApplicationException failure)
+        {
+            progress.Warn(failure.Message);
+        }
+        finally
+        {
+            topology.Controller.FaultRelay!.EndObservation();
+        }
+
+        var stopping = Servers.StopCopyAsync(shutdown);
+        await Control.StartAsync(skipsWaits: false, shutdown).ConfigureAwait(false);
+        await stopping.ConfigureAwait(false);
+        await Control.WaitAsync(() => apps.All(app => app.IsRunning || app.HasEnded), RestoreTimeout, shutdown).ConfigureAwait(false);
+        foreach (var app in apps.Where(app => !app.IsRunning))
+        {
+            progress.Warn($"{app.Name} didn't start again after the drill. Check its console log.");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using RedisTopologies.Hosting.Drills.Baselines;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Judging;
+
+/// <summary>Describes which of an app's work a drill watches, and warns about the rest.</summary>
+internal static class Coverage
+{
+    /// <summary>The maximum number of signals in each list of a report, and in a warning.</summary>
+    private static readonly (int List, int Warning) MaxListed = (20, 8);
+
+    public static DrillResourceInfo Describe(AppTimeline app, Baseline? baseline) => new(
+        app.Name,
+        [.. app.Profile.Clients.Select(client => $"{client}")],
+        baseline is null ? [] : [.. GetWatched(baseline).Take(MaxListed.List), .. baseline.Requests.Keys])
+    {
+        Unwatched = baseline is null ? [] : [.. GetUnwatched(app, baseline).Take(MaxListed.List)],
+        Costs = [.. app.Costs],
+    };
+
+    public static IEnumerable<string> GetWarnings(AppTimeline app, Baseline baseline)
+    {
+        const string longerBaseline = $"set {nameof(DrillOptions)}.{nameof(DrillOptions.Baseline)} to more than twice its interval.";
+        foreach (var (request, status) in baseline.FailingRequests)
+        {
+            yield return $"{app.Name}: {request} isn't judged, because it doesn't succeed without a fault ({status}).";
+        }
+
+        if (!baseline.IsHealthy)
+        {
+            yield return $"The health of {app.Name} isn't judged, because its health check fails without a fault.";
+        }
+
+        if (app.UsesRedis && !baseline.WatchesRedis)
+        {
+            yield return $"{app.Name} has no recurring Redis traffic, so it can't pass. List a request that uses Redis, such as "
+                + $"'--requests {app.Name}:/products' or an .http file. For infrequent work, {longerBaseline}";
+        }
+
+        if (GetUnwatched(app, baseline) is [_, ..] unwatched)
+        {
+            yield return $"This work of {app.Name} was seen but not watched, because it didn't recur regularly: "
+                + string.Join(", ", unwatched.Take(MaxListed.Warning)) + (unwatched.Length > MaxListed.Warning ? " and more" : null)
+                + $". To watch a scheduled job, {longerBaseline}";
+        }
+    }
+
+    private static string[] GetWatched(Baseline baseline) => [.. baseline.Watched.Select(one => $"{one}").Order(StringComparer.Ordinal)];
+
+    private static string[] GetUnwatched(AppTimeline app, Baseline baseline) =>
+    [
+        .. from signal in app.Signals.Except(baseline.Watched)
+           where (signal.IsWork || signal.Kind == SignalKind.Subscription) && signal.Pattern is not null
+           where !baseline.Work.ContainsKey(signal with { Pattern = null })
+           orderby baseline.First.Has(signal) descending, signal.IsStored descending
+           select $"{signal}",
+    ];
+}

@@ -1,0 +1,134 @@
+using RedisTopologies.Hosting.Drills.Baselines;
+using RedisTopologies.Hosting.Drills.Checks;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Judging;
+
+/// <summary>Measures what an app's users saw in a trial, from the start of the fault until the app recovered.</summary>
+internal static class Impacts
+{
+    /// <summary>The shortest period that's counted, and the time before the fault that a chart shows, in seconds.</summary>
+    private const int MinSeconds = 3;
+
+    /// <summary>The maximum number of seconds that a chart shows after the start of the fault. The counts aren't limited.</summary>
+    private const int MaxChartSeconds = 300;
+
+    /// <summary>The factor by which a start may take longer than the first one before the delay counts as impact.</summary>
+    private const double StartTolerance = 1.5;
+
+    /// <summary>The number of standard deviations by which failures must exceed those in the baseline.</summary>
+    private const double Deviations = 2;
+
+    public static DrillImpact Measure(Assessment assessment)
+    {
+        var (trial, phase) = (assessment.Trial, assessment.Trial.Phase);
+        var lastNoticed = trial.Baseline.Requests.Where(one => one.Value is { FailedShare: 0, SlowShare: 0 })
+            .SelectMany(one => trial.Whole.GetRequests(one.Key).Where(result => one.Value.IsFailed(result) || one.Value.IsSlow(result)))
+            .Select(result => result.Start);
+        var end = lastNoticed.Concat([assessment.RecoveredAt ?? trial.Now, phase.Start + MinSeconds]).Max();
+        DrillRequestImpact[] requests =
+            [.. trial.Baseline.Requests.Select(one => Measure(trial, one.Key, trial.App.Requests[one.Key], one.Value, end))];
+        var health = trial.App.HealthChecks.LastOrDefault(check => check.End <= trial.Baseline.First.End) is { IsSuccess: true } normal
+            ? Measure(trial, "Health check", trial.App.HealthChecks, new([normal]), end)
+            : null;
+        health = health is null ? null : health with { IsAffected = health.Failed > 0 };
+        return new()
+        {
+            IsAffected = requests.Any(request => request.IsAffected) || health?.IsAffected == true,
+            Summary = [.. Summarize(requests, health)],
+            Start = trial.Timeline.Start.AddSeconds(phase.Start),
+            FaultSeconds = Math.Round(phase.FaultEnd - phase.Start, 2),
+            Seconds = Math.Round(end - phase.Start, 2),
+            Requests = requests,
+            Health = health,
+            Work = [.. CountWork(trial)],
+        };
+    }
+
+    private static DrillRequestImpact Measure(Trial trial, string label, List<RequestResult> all, RequestBaseline normal, double end)
+    {
+        static int GetMilliseconds(double seconds) => (int)Math.Round(seconds * 1000);
+        var (start, ready) = (trial.Phase.Start, GetReadyTime(trial, all));
+        RequestResult[] counted = [.. all.Where(result => result.Start >= ready && result.Start <= end).OrderBy(result => result.Duration)];
+        var (failed, slow) = (counted.Count(normal.IsFailed), counted.Count(normal.IsSlow));
+        return new()
+        {
+            Request = label,
+            IsAffected = failed > normal.GetExpected(normal.FailedShare, counted.Length, Deviations)
+                || slow > normal.GetExpected(normal.SlowShare, counted.Length, Deviations)
+                || counted.Any(result => result.Duration > Math.Max(normal.SlowAfter, 2 * normal.Max)),
+            Sent = counted.Length,
+            Failed = failed,
+            Slow = slow,
+            BaselineMilliseconds = GetMilliseconds(normal.Median),
+            MedianMilliseconds = GetMilliseconds(counted.ElementAtOrDefault(counted.Length / 2)?.Duration ?? 0),
+            MaxMilliseconds = GetMilliseconds(counted.LastOrDefault()?.Duration ?? 0),
+            Points =
+            [
+                .. from result in all
+                   where result.Start >= start - MinSeconds && result.Start <= Math.Min(trial.Now, start + MaxChartSeconds)
+                   where result.End < start || result.Start >= ready
+                   select new DrillRequestPoint(
+                       Math.Round(result.Start - start, 2),
+                       GetMilliseconds(result.Duration),
+                       result.Status ?? "unfinished",
+                       normal.IsFailed(result),
+                       normal.IsSlow(result)),
+            ],
+        };
+    }
+
+    /// <summary>Returns the time from which requests count. If the scenario restarts the apps, their normal downtime doesn't.</summary>
+    private static double GetReadyTime(Trial trial, List<RequestResult> all)
+    {
+        if (!trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps))
+        {
+            return trial.Phase.Start;
+        }
+
+        // The time until the apps connect to Redis varies too much, so the downtime is measured from their first attempts.
+        double GetFirstAttempt(double start, double end) => trial.Timeline.Apps
+            .Max(app => Array.Find(app.GetPeriod(start, end).Samples, sample => sample.Connections.Opened > 0)?.Time) ?? start;
+        double GetFirstSuccess(double start) => all.Find(result => result.Start >= start && result.IsSuccess)?.End ?? double.MaxValue;
+        var attempt = GetFirstAttempt(trial.Phase.Start, trial.Phase.FaultEnd);
+        var normal = Math.Max(GetFirstSuccess(0) - GetFirstAttempt(0, trial.Baseline.First.Start), 0);
+        var allowed = Math.Min(1 + (StartTolerance * normal), (trial.Phase.FaultEnd - attempt) / 2);
+        return Math.Min(GetFirstSuccess(trial.Phase.Start), attempt + allowed);
+    }
+
+    private static IEnumerable<string> Summarize(DrillRequestImpact[] requests, DrillRequestImpact? health)
+    {
+        foreach (var request in requests.Where(request => request.IsAffected))
+        {
+            var (sent, were) = (Units.Count(request.Sent, "request"), request.Slow == 1 ? "was" : "were");
+            var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"
+                : $"{request.Failed} of {sent} failed{(request.Slow > 0 ? $", and {request.Slow} {were} slow" : null)}";
+            yield return $"{request.Request}: {counts}. The slowest took {Units.Time(request.MaxMilliseconds / 1000.0)}, "
+                + $"against {Units.Time(request.BaselineMilliseconds / 1000.0)} normally.";
+        }
+
+        if (!requests.Any(request => request.IsAffected))
+        {
+            var (sent, failed) = (requests.Sum(request => request.Sent), requests.Sum(request => request.Failed));
+            yield return sent == 0 ? "The effect on users is unknown, because no request to this resource was measured."
+                : failed == 0 ? $"Requests weren't affected: none of {sent} failed."
+                : $"{failed} of {Units.Count(sent, "request")} failed, which also happens without a fault.";
+        }
+
+        if (health is { IsAffected: true })
+        {
+            yield return $"{health.Failed} of {Units.Count(health.Sent, "health check")} failed.";
+        }
+    }
+
+    private static IEnumerable<DrillWorkPoint> CountWork(Trial trial)
+    {
+        var start = trial.Phase.Start;
+        var period = trial.App.GetPeriod(start - MinSeconds, start + Math.Min(Math.Floor(trial.Now - start), MaxChartSeconds));
+        return trial.App.Signals.Count == 0 ? [] : period.Samples.GroupBy(
+            sample => (int)Math.Ceiling(sample.Time - start) - 1,
+            sample => sample.Counts.Where(count => trial.App.Signals[count.Signal] is { IsWork: true, Pattern: null })
+                .Sum(one => one.Count),
+            (second, counts) => new DrillWorkPoint(second, (int)(counts.Average() / AppSample.Interval)));
+    }
+}

@@ -1,0 +1,65 @@
+using RedisTopologies.Hosting.Drills.Checks;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Judging;
+
+/// <summary>Finds the reasons that a trial says nothing about an app, whatever the checks returned.</summary>
+internal static class Obstacles
+{
+    /// <summary>The share of bad requests in a baseline above which the app may already have been broken.</summary>
+    private const double MaxBadShare = 0.5;
+
+    /// <summary>Returns the reason that an app's recovery isn't a pass, or null if there is none.</summary>
+    public static string? FindForPass(Judge judge, Trial trial)
+    {
+        var (app, baseline) = (trial.App, trial.Baseline);
+        var isWatched = baseline.WatchesRedis
+            || (!app.UsesRedis && baseline.Requests.Count > 0 && trial.Timeline.Apps.Any(other => judge.GetBaseline(other).WatchesRedis));
+
+        // An app that reads keys probably writes them too, for example after a cache miss. One that only uses channels may not.
+        var needsWrites = trial.Phase.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites)
+            && (app.Signals.Exists(signal => signal.IsStored) || baseline.Watched.Any(signal => signal.Kind == SignalKind.Read));
+        return !isWatched ? "There was nothing to watch: no Redis command or subscription recurred in the baseline."
+            : trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
+            : trial.Before.Samples is [.., { IsDown: true }] && !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+                ? "It had exited just before the fault. Check its console log."
+            : baseline.Requests.FirstOrDefault(one => one.Value.BadShare > MaxBadShare).Key is { } unreliable
+                ? $"{unreliable} fails too often without a fault to show a recovery."
+            : needsWrites && !baseline.WatchesWrites
+                ? "This scenario affects only writes, and no write recurred in the baseline. "
+                    + "List a request that writes, increase the baseline, or accept this if the app only reads."
+            : null;
+    }
+
+    /// <summary>Returns the reason that an app's failure to recover isn't a finding, or null if there is none.</summary>
+    public static string? FindForFailure(Judge judge, Assessment assessment) =>
+        !assessment.Trial.Baseline.IsRunning ? "It wasn't running before the fault. Check its console log."
+        : assessment.HasRecovered ? null
+        : WasBroken(assessment) ? "It didn't work before this fault, even after a restart. An earlier fault may have damaged its data."
+        : FindSource(judge, assessment) is { } source ? $"It may depend on {source.Name}, which failed."
+        : null;
+
+    /// <summary>Determines whether something that fails hasn't worked since the drill restarted the app.</summary>
+    private static bool WasBroken(Assessment assessment)
+    {
+        var (trial, start) = (assessment.Trial, assessment.Trial.Phase.Start);
+        var run = trial.App.GetPeriod(start - trial.App.GetAge(start), start);
+        return trial.Baseline.GetMissing(run).Select(signal => $"{signal}")
+            .Concat(trial.Baseline.Requests.Keys.Where(label => !run.GetRequests(label).Any(result => result.IsSuccess)))
+            .Any(assessment.Fails);
+    }
+
+    /// <summary>Returns another app whose failure can explain this one's, such as the app that fills its queue.</summary>
+    private static AppTimeline? FindSource(Judge judge, Assessment own)
+    {
+        static bool HasOwnProblem(Assessment one) =>
+            one.Trial.Last.IsDown || one.Failures.Any(failure => failure.Role == FailureRole.RootCause);
+        static bool IsCertain(Assessment one) => one.Failures.Any(failure => failure.Needs == Confirmation.None);
+
+        var app = own.Trial.App;
+        return HasOwnProblem(own) ? null : judge.Timeline.Apps.FirstOrDefault(other => other.Name != app.Name && other.UsesRedis
+            && judge.Assess(other, own.Trial.Phase) is { Failures.Count: > 0 } theirs
+            && (HasOwnProblem(theirs) || (IsCertain(theirs) && !other.Dependencies.Contains(app.Name)))
+            && (!IsCertain(own) || app.Dependencies.Contains(other.Name)));
+    }
+}

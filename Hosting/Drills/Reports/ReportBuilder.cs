@@ -1,0 +1,82 @@
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Reports;
+
+/// <summary>Builds a report from a timeline. It performs no I/O, so a saved timeline gives the same verdicts as the drill did.</summary>
+/// <param name="name">The name of the Redis resource.</param>
+/// <param name="scenarios">The selected scenarios.</param>
+/// <param name="judge">The judge of the timeline.</param>
+/// <param name="options">The budgets and the accepted findings.</param>
+internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo> scenarios, Judge judge, DrillOptions options)
+{
+    private IReadOnlyList<AppTimeline> Apps => judge.Timeline.Apps;
+
+    /// <summary>Returns a verdict for each app and each scenario that isn't skipped.</summary>
+    /// <inheritdoc cref="Verdicts.Get" path="/param[@name='isFinal']"/>
+    public Verdict[] GetVerdicts(bool isFinal) =>
+    [
+        .. from app in Apps
+           let verdicts = new Verdicts(judge, options, app)
+           from scenario in scenarios
+           where scenario.SkipReason is null
+           select verdicts.Get(scenario.Name, isFinal),
+    ];
+
+    /// <summary>Builds a report and concludes its outcome.</summary>
+    /// <param name="verdicts">The verdicts.</param>
+    /// <param name="abortReason">The reason that the drill ended early, or null.</param>
+    public DrillReport Build(IReadOnlyList<Verdict> verdicts, string? abortReason = null)
+    {
+        DrillResult[] results = [.. verdicts.Select(verdict => verdict.Result)];
+        var (outcome, summary) = Conclude(results, abortReason);
+        var affected = results.Where(result => result.Impact is { IsAffected: true }).DistinctBy(result => result.Scenario).Count();
+        return new()
+        {
+            Name = name,
+            Outcome = outcome,
+            Summary = affected == 0 ? summary : $"{summary} Users were affected in {Units.Count(affected, "scenario")}.",
+            Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
+            Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
+            Results = results,
+            Causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge, StringComparer.Ordinal)],
+            Warnings =
+            [
+                .. verdicts.SelectMany(verdict => verdict.Warnings).Distinct(),
+                .. GetUnusedCauses(results),
+                .. Apps.Where(_ => judge.HasBaseline).SelectMany(app => Coverage.GetWarnings(app, judge.GetBaseline(app))),
+            ],
+        };
+    }
+
+    /// <summary>Combines the advice for apps in different languages that have the same cause.</summary>
+    private static DrillCause Merge(string id, IEnumerable<DrillCause> causes) => new(
+        id,
+        causes.First().Title,
+        string.Join(". ", causes.SelectMany(cause => cause.Advice.TrimEnd('.').Split(". ")).Distinct()) + ".",
+        causes.Select(cause => cause.Code).FirstOrDefault(code => code is not null));
+
+    /// <summary>Warns about each accepted cause that matches none of its app's findings, because it may be misspelled.</summary>
+    private IEnumerable<string> GetUnusedCauses(DrillResult[] results) => (
+        from accepted in options.Accepted
+        let own = results.Where(result => result.Resource.Equals(accepted.Resource, StringComparison.OrdinalIgnoreCase))
+        let causes = own.SelectMany(result => result.Findings, (_, finding) => finding.Cause).Distinct().ToArray()
+        where causes.Length > 0 && !causes.Any(accepted.HasCause) 
+            && !own.Any(one => one.Outcome is DrillOutcome.Pending or DrillOutcome.Running)
+        select $"'{accepted.Cause}' is accepted for {accepted.Resource}, but no finding has that cause. "
+            + $"The causes are {string.Join(", ", causes)}.").Distinct();
+
+    private (DrillOutcome Outcome, string Summary) Conclude(DrillResult[] results, string? abortReason)
+    {
+        var findings = results.Count(result => result is { Outcome: DrillOutcome.Failed or DrillOutcome.Exited, IsAccepted: false });
+        var open = results.Count(result => result is { Outcome: DrillOutcome.Inconclusive, IsAccepted: false });
+        var accepted = results.Count(one => one.IsAccepted) is > 0 and var count ? $", with {Units.Count(count, "accepted result")}" : null;
+        var drill = $"The drill of {name}";
+        return findings > 0 ? (DrillOutcome.Failed, $"{drill} has {Units.Count(findings, "finding")}. {abortReason}".TrimEnd())
+            : abortReason is not null ? (DrillOutcome.Inconclusive, abortReason)
+            : open > 0 ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive: {Units.Count(open, "result")} had no verdict.")
+            : results.Any(one => one.Outcome == DrillOutcome.Inconclusive) && results.All(one => one.Outcome != DrillOutcome.Passed)
+                ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive, because nothing was seen to recover.")
+            : (DrillOutcome.Passed, $"{drill} passed {Units.Count(scenarios.Count(one => one.SkipReason is null), "scenario")}{accepted}.");
+    }
+}
