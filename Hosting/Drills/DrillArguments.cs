@@ -13,16 +13,47 @@ namespace RedisTopologies.Hosting.Drills;
 /// <param name="MaxErrors">The error budget, such as <c>1%</c>.</param>
 /// <param name="MaxLatency">The latency budget, such as <c>1s</c>.</param>
 /// <param name="Outage">The duration of an outage, such as <c>40s</c>.</param>
+/// <param name="Discover">Whether to look for requests: <c>true</c> or <c>false</c>.</param>
+/// <param name="Env">The environment of the <c>.http</c> files.</param>
+/// <param name="DeleteKeys">Patterns of cache keys to delete from the drill's copy of the data.</param>
+/// <param name="NoLocalCache">Whether to disable the apps' in-memory cache tiers: <c>true</c> or <c>false</c>.</param>
+/// <param name="Baseline">The duration of the baseline, such as <c>30s</c>.</param>
 internal sealed record DrillArguments(
     string? Scenarios = null,
     string? Requests = null,
     string? Accept = null,
     string? MaxErrors = null,
     string? MaxLatency = null,
-    string? Outage = null)
+    string? Outage = null,
+    string? Discover = null,
+    string? Env = null,
+    string? DeleteKeys = null,
+    string? NoLocalCache = null,
+    string? Baseline = null)
 {
     /// <summary>The maximum length of each list.</summary>
     public const int MaxLength = 4000;
+
+    /// <summary>Gets the arguments that the resource command and <c>--drill</c> take.</summary>
+    public static IReadOnlyList<DrillInput> Inputs { get; } =
+    [
+        new("requests", "Requests", "Paths or .http files to send every second, separated by commas.", "api:/products, Api.http"),
+        new("discover", "Discover requests", "Follows the apps' links and OpenAPI documents to find GET requests that reach Redis."),
+        new("scenarios", "Scenarios", "Scenarios or sets of scenarios, separated by commas.", "all"),
+        new("accept", "Accepted findings", "Findings to allow, as resource[:scenario[:cause]] or resource:exit.", "api:exit"),
+        new("max-errors", "Error budget", "The percentage of each request that may fail in a scenario.", "1%"),
+        new("max-latency", "Latency budget", "The longest time that a request may take in a scenario.", "1s"),
+        new("outage", "Outage duration", "How long Redis is down in an outage.", "15s"),
+        new("baseline", "Baseline duration", "How long the apps are watched before the first fault.", "12s"),
+        new("env", "Environment", "The environment that provides the variables of the .http files.", "dev"),
+        new("delete-keys", "Keys to delete", "Patterns of cache keys to delete from the drill's copy, separated by commas.", "product:*"),
+        new("no-local-cache", "Disable local caches", "Turns off the in-memory tier of HybridCache and FusionCache during the drill."),
+    ];
+
+    /// <summary>Creates the arguments from a function that returns the value of each input by name, or null if it has none.</summary>
+    public static DrillArguments Read(Func<string, string?> get) => new(
+        get("scenarios"), get("requests"), get("accept"), get("max-errors"), get("max-latency"), get("outage"),
+        get("discover"), get("env"), get("delete-keys"), get("no-local-cache"), get("baseline"));
 
     /// <summary>Parses the arguments and applies them to the specified options.</summary>
     /// <exception cref="DistributedApplicationException">An argument is invalid.</exception>
@@ -43,6 +74,10 @@ internal sealed record DrillArguments(
         Apply("max-errors", MaxErrors, "a percentage from 0% to 100%, such as 1%", text => options.MaxErrors = ParseShare(text));
         Apply("max-latency", MaxLatency, "a time from 1ms to 30s, such as 500ms or 1s", text => options.MaxLatency = ParseTime(text));
         Apply("outage", Outage, "a time from 3s to 10m, such as 40s", text => options.OutageDuration = ParseTime(text));
+        Apply("baseline", Baseline, "a time from 3s to 10m, such as 30s", text => options.Baseline = ParseTime(text));
+        Apply("discover", Discover, "true or false", text => options.Discover = bool.Parse(text));
+        Apply("no-local-cache", NoLocalCache, "true or false", text => options.DisableLocalCache = bool.Parse(text));
+        options.HttpEnvironment = string.IsNullOrWhiteSpace(Env) ? options.HttpEnvironment : Env.Trim();
     }
 
     private static IEnumerable<AcceptedResult> ParseAccepted(string item) => item.Split(':', 3, StringSplitOptions.TrimEntries) switch
@@ -94,4 +129,10 @@ internal sealed record DrillArguments(
         && name.All(one => char.IsAsciiLetterOrDigit(one) || one == '-') && !rest.StartsWith("//", StringComparison.Ordinal)
             ? (name, rest)
             : (null, item);
+}
+
+/// <summary>Describes one argument of a drill. An argument without an example is a switch.</summary>
+internal sealed record DrillInput(string Name, string Label, string Description, string? Example = null)
+{
+    public bool IsSwitch => Example is null;
 }

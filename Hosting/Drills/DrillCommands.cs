@@ -24,15 +24,7 @@ internal static class DrillCommands
                 + "and what doesn't recover. " + DescribeEffect(slot),
             IconName = "Beaker",
             IsHighlighted = true,
-            Arguments =
-            [
-                Text("requests", "Requests", "Paths or .http files to send every second, separated by commas.", "api:/products, Api.http"),
-                Text("scenarios", "Scenarios", "Scenarios or sets of scenarios, separated by commas.", "all"),
-                Text("accept", "Accepted findings", "Findings to allow, as resource[:scenario[:cause]] or resource:exit.", "api:exit"),
-                Text("max-errors", "Error budget", "The percentage of each request that may fail in a scenario.", "1%"),
-                Text("max-latency", "Latency budget", "The longest time that a request may take in a scenario.", "1s"),
-                Text("outage", "Outage duration", "How long Redis is down in an outage.", "15s"),
-            ],
+            Arguments = [.. DrillArguments.Inputs.Select(CreateInput)],
             UpdateState = context => slot.IsRunning ? ResourceCommandState.Disabled : TopologyCommands.WhenServing(context),
         });
         builder.AddCommand(
@@ -54,23 +46,26 @@ internal static class DrillCommands
             : slot.Topology.Plan.Directory.IsPersistent ? "The faults don't delete any keys."
             : "Keys can be evicted.");
 
-    private static InteractionInput Text(string name, string label, string description, string placeholder) => new()
+    private static InteractionInput CreateInput(DrillInput input) => new()
     {
-        Name = name,
-        Label = label,
-        Description = description,
-        Placeholder = placeholder,
-        InputType = InputType.Text,
+        Name = input.Name,
+        Label = input.Label,
+        Description = input.Description,
+        Placeholder = input.Example,
+        InputType = input.IsSwitch ? InputType.Boolean : InputType.Text,
         MaxLength = DrillArguments.MaxLength,
     };
 
     private static async Task<ExecuteCommandResult> RunAsync(ExecuteCommandContext context, DrillSlot slot)
     {
-        string? Get(string name) => context.Arguments.TryGetByName(name, out var input) ? input.Value : null;
+        // The dashboard submits every check box, so a cleared one mustn't override the AppHost's options.
+        string? Get(string name) => context.Arguments.TryGetByName(name, out var input)
+            && !(input.InputType == InputType.Boolean && bool.FalseString.Equals(input.Value, StringComparison.OrdinalIgnoreCase))
+                ? input.Value
+                : null;
         try
         {
-            var arguments = new DrillArguments(
-                Get("scenarios"), Get("requests"), Get("accept"), Get("max-errors"), Get("max-latency"), Get("outage"));
+            var arguments = DrillArguments.Read(Get);
             var running = await slot.StartAsync(arguments.ApplyTo, context.Logger, context.CancellationToken).ConfigureAwait(false);
             var report = await running.ConfigureAwait(false);
 

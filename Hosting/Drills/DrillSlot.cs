@@ -50,13 +50,15 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             throw new DistributedApplicationException(obstacle);
         }
 
-        var apps = await AppFinder.FindAsync(topology, options, appHostDirectory, cancellationToken).ConfigureAwait(false);
+        List<string> warnings = [];
+        var apps = await AppFinder.FindAsync(topology, options, appHostDirectory, warnings.Add, cancellationToken).ConfigureAwait(false);
         var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
         var drill = new Drill(topology, options, apps, text =>
         {
             HostingLog.DrillProgress(logger, text);
             progress.Report(text);
         });
+        warnings.ForEach(drill.Progress.Warn);
         var lease = topology.Services.Leases.Acquire(
             Operation.Drill, [topology.Name, .. apps.Where(app => app.Resource is not null).Select(app => app.Name)]);
         (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);

@@ -57,6 +57,28 @@ public sealed class DrillOptions
     /// <summary>Gets or sets the directory for the reports. The default is <c>TestResults</c> in the build output directory.</summary>
     public string? ReportDirectory { get; set; }
 
+    /// <summary>
+    /// Gets or sets a value indicating whether the drill looks for GET requests that reach Redis, in the apps' links and OpenAPI documents.
+    /// With the default, <see langword="null"/>, it does so if it's given no traffic and would have nothing to watch.
+    /// </summary>
+    public bool? Discover { get; set; }
+
+    /// <summary>
+    /// Gets or sets the environment that provides the variables of <c>.http</c> files, such as one in <c>http-client.env.json</c>.
+    /// </summary>
+    public string? HttpEnvironment { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value indicating whether .NET projects run without the in-memory tier of HybridCache and FusionCache during the
+    /// drill, so that every read reaches Redis. The impact can then be worse than in production.
+    /// </summary>
+    public bool DisableLocalCache { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value indicating whether the AppHost runs only for this drill, because it was started with <c>--drill</c>.
+    /// </summary>
+    internal bool IsStandalone { get; set; }
+
     internal List<RequestSource> Requests { get; } = [];
 
     internal HashSet<AcceptedResult> Accepted { get; } = [];

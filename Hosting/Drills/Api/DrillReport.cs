@@ -64,6 +64,9 @@ public sealed record DrillReport
     /// <summary>Gets the observations that don't affect the verdict, such as keys that were lost.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
+    /// <summary>Gets sentences that say which requests reach Redis, which apps are idle, and how to cover more.</summary>
+    public IReadOnlyList<string> Coverage { get; internal init; } = [];
+
     /// <summary>Gets the path of the HTML report, or <see langword="null"/> if it wasn't saved. The JSON file is next to it.</summary>
     public string? Path { get; internal init; }
 
@@ -132,6 +135,12 @@ public sealed record DrillResult(string Resource, string Scenario, DrillOutcome 
 
     /// <summary>Gets a value indicating whether the result would fail the drill if it hadn't been accepted.</summary>
     public bool IsAccepted { get; init; }
+
+    /// <summary>
+    /// Gets a value indicating whether the result is inconclusive only because the resource is idle, or only reads in a scenario that
+    /// affects writes. With <c>--drill</c>, such a result doesn't withhold the verdict on the others.
+    /// </summary>
+    public bool IsUncovered { get; init; }
 }
 
 /// <summary>Describes the cause of one or more findings.</summary>

@@ -15,7 +15,7 @@ internal static class AppFinder
     /// <summary>Returns the apps, each with its requests.</summary>
     /// <exception cref="DistributedApplicationException">There is no app, or the options name something that doesn't exist.</exception>
     public static async Task<IReadOnlyList<DrilledApp>> FindAsync(
-        RunningTopology topology, DrillOptions options, string appHostDirectory, CancellationToken cancellationToken)
+        RunningTopology topology, DrillOptions options, string appHostDirectory, Action<string> warn, CancellationToken cancellationToken)
     {
         var services = topology.Services;
         Dictionary<IResource, IReadOnlySet<string>> references = [];
@@ -29,28 +29,20 @@ internal static class AppFinder
 
         IResource[] users = [.. references.Where(one => topology.Plan.IsAmong(one.Value)).Select(one => one.Key)];
         IResource[] visible = [.. references.Keys.Where(resource => services.GetState(resource.Name) is not { IsHidden: true })];
-        var requests = new RequestPlan([.. visible.Union(users)], users, appHostDirectory).Resolve(options.Requests);
+        var requests = new RequestPlan([.. visible.Union(users)], users, appHostDirectory).Resolve(options, services.Time, warn);
         var apps = users.Union(requests.Select(group => group.Key))
             .Select(resource => new DrilledApp(resource, users.Contains(resource))
             {
                 References = references[resource],
                 Health = HealthProbe.Create(resource, services.HealthChecks),
             }).ToList();
-        foreach (var app in apps)
-        {
-            var origin = RequestPlan.GetOrigin(app.Resource!);
-            app.Requests.AddRange(requests[app.Resource!].GroupBy(request => request.Label, StringComparer.Ordinal).SelectMany(same =>
-                same.Select((request, index) => new RequestLoop(
-                    index == 0 ? request.Label : $"{request.Label} ({index + 1})",
-                    token => RequestLoop.SendAsync(request.CreateMessage(origin!, services.Time), token))
-                {
-                    IsSafe = request.Method is "GET" or "HEAD",
-                })));
-        }
-
+        apps.ForEach(app => app.Requests.AddRange(requests[app.Resource!].Select(traffic => new RequestLoop(traffic))));
         if (options.Traffic is { } traffic)
         {
-            var calls = new RequestLoop("The traffic callback", token => CallAsync(traffic, token)) { Timeout = CallbackTimeout };
+            var calls = new RequestLoop(new CallTraffic("The traffic callback", token => CallAsync(traffic, token)))
+            {
+                Timeout = CallbackTimeout,
+            };
             apps.Add(new(resource: null, usesRedis: false) { Requests = { calls }, References = apps.Select(app => app.Name).ToHashSet() });
         }
 
@@ -74,7 +66,7 @@ internal static class AppFinder
     /// <summary>Throws if a budget applies to no request, because it would always be met.</summary>
     private static void ValidateBudgets(DrillOptions options, List<DrilledApp> apps)
     {
-        string[] requests = [.. apps.SelectMany(app => app.Requests, (app, request) => $"{app.Name}:{request.Label}")];
+        string[] requests = [.. apps.SelectMany(app => app.Labels, (app, label) => $"{app.Name}:{label}")];
         if (requests.Length == 0 && (options.MaxErrors is not null || options.MaxLatency is not null || options.Budgets.Count > 0))
         {
             throw new DistributedApplicationException(

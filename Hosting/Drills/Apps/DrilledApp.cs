@@ -53,7 +53,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     {
         UsesRedis = usesRedis,
         Dependencies = [.. References],
-        Requests = Requests.ToDictionary(request => request.Label, _ => new List<RequestResult>()),
+        Requests = Labels.ToDictionary(label => label, _ => new List<RequestResult>()),
     };
 
     /// <summary>Gets the loop that runs the app's health checks, or null if it has none.</summary>
@@ -63,6 +63,8 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     public IReadOnlyList<QueueLevel> Queues { get; set; } = [];
 
     public List<RequestLoop> Requests { get; } = [];
+
+    public IEnumerable<string> Labels => Requests.SelectMany(loop => loop.Traffic.Labels);
 
     /// <summary>Gets the latest state of each replica, keyed by resource ID.</summary>
     public IReadOnlyDictionary<string, CustomResourceSnapshot> Instances => _instances;
@@ -140,7 +142,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     /// <summary>Adds the app's latest requests, starts, and exits to its timeline, and returns its state.</summary>
     public AppSample TakeSample(double now, DrillClock clock)
     {
-        Requests.ForEach(request => request.CopyTo(Timeline.Requests[request.Label], clock));
+        Requests.ForEach(loop => loop.Traffic.Labels.ToList().ForEach(label => loop.CopyTo(label, Timeline.Requests[label], clock)));
         while (_starts.TryDequeue(out var start))
         {
             Timeline.Starts.Add(start);
@@ -171,7 +173,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
             return isReported;
         }
 
-        Health.CopyTo(Timeline.HealthChecks, clock);
+        Health.CopyTo(HealthProbe.Label, Timeline.HealthChecks, clock);
         var isHealthy = Timeline.HealthChecks
             .FindLast(check => check.Status is not null || check.Duration > MaxHealthCheckTime) is { IsSuccess: true };
         Health.IsPaused = now > _probesHealthUntil && isHealthy && !isReported && Timeline.HealthChecks[^1].Status is not null;

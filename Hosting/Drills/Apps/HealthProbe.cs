@@ -7,17 +7,19 @@ namespace RedisTopologies.Hosting.Drills.Apps;
 /// <summary>Runs an app's health checks on demand, because Aspire polls a healthy resource too rarely to notice a short fault.</summary>
 internal static class HealthProbe
 {
+    public const string Label = "health";
+
     /// <summary>Returns a loop that runs the checks, or null if the resource has none.</summary>
     public static RequestLoop? Create(IResource resource, HealthCheckService service)
     {
         string[] keys = [.. resource.Annotations.OfType<HealthCheckAnnotation>().Select(annotation => annotation.Key)];
-        return keys.Length == 0 ? null : new("health", async token =>
+        return keys.Length == 0 ? null : new(new CallTraffic(Label, async token =>
             (await Task.WhenAll(keys.Select(key => CheckAsync(resource, key, service, token))).ConfigureAwait(false)).Min() switch
             {
                 HealthStatus.Healthy => RequestResult.Healthy,
                 HealthStatus.Degraded => RequestResult.Degraded,
                 _ => "unhealthy",
-            });
+            }));
     }
 
     private static async Task<HealthStatus> CheckAsync(IResource resource, string key, HealthCheckService service, CancellationToken token)
@@ -27,12 +29,13 @@ internal static class HealthProbe
         if (key.Split('_') is [var name, var endpoint, .. var path, var status, "check"] && name == resource.Name && path is [['/', ..], ..]
             && (resource as IResourceWithEndpoints)?.GetEndpoint(endpoint) is { Exists: true, Url: var origin })
         {
-            var actual = await RequestLoop.SendAsync(new(HttpMethod.Get, origin + string.Join('_', path)), token).ConfigureAwait(false);
+            var reply = await Visitor.WithoutCookies.SendAsync(new(HttpMethod.Get, origin + string.Join('_', path)), token)
+                .ConfigureAwait(false);
 
             // Aspire's own check follows redirects.
-            if (actual[0] != '3')
+            if (reply.Status[0] != '3')
             {
-                return actual == status ? HealthStatus.Healthy : HealthStatus.Unhealthy;
+                return reply.Status == status ? HealthStatus.Healthy : HealthStatus.Unhealthy;
             }
         }
 

@@ -1,6 +1,6 @@
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Recording;
-using RedisTopologies.Hosting.Drills.Requests;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Execution;
 
@@ -26,10 +26,19 @@ internal static class RequestProfiler
         foreach (var (app, request) in Enumerable.Repeat(apps, Rounds).SelectMany(all => all)
             .SelectMany(app => app.Requests, (app, request) => (app, request)).TakeWhile(_ => !limit.IsCancellationRequested))
         {
-            if (await MeasureAsync(request, GetCalled(app, apps), clock, limit.Token).ConfigureAwait(false) is var (busy, idle))
-            {
-                rounds.Add((app, request.Label, busy, idle));
-            }
+            await request.Traffic.RunAsync(
+                async (label, send) =>
+                {
+                    RequestResult? result = null;
+                    async Task<RequestResult> SendAsync() => result = await request.SendOnceAsync(send, clock, limit.Token).ConfigureAwait(false);
+                    if (await MeasureAsync(SendAsync, GetCalled(app, apps), clock, limit.Token).ConfigureAwait(false) is var (busy, idle))
+                    {
+                        rounds.Add((app, label, busy, idle));
+                    }
+
+                    return result!;
+                },
+                limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         cancellationToken.ThrowIfCancellationRequested();
@@ -52,11 +61,11 @@ internal static class RequestProfiler
 
     /// <summary>Returns the traffic during a request and during an equally long pause, or null if the request didn't succeed.</summary>
     private static async Task<(TrafficTotals Busy, TrafficTotals Idle)?> MeasureAsync(
-        RequestLoop request, DrilledApp[] apps, DrillClock clock, CancellationToken limit)
+        Func<Task<RequestResult>> send, DrilledApp[] apps, DrillClock clock, CancellationToken limit)
     {
         TrafficTotals Take() => apps.Aggregate(default(TrafficTotals), (sum, app) => sum + app.Traffic.TakeTotals());
         Take();
-        var result = await request.SendOnceAsync(clock, limit).ConfigureAwait(false);
+        var result = await send().ConfigureAwait(false);
         await Task.Delay(TrailingTime, clock.Time, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var busy = Take();
         await Task.Delay(TimeSpan.FromSeconds(clock.GetElapsed(result.Start)), clock.Time, limit)

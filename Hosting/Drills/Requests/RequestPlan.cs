@@ -15,13 +15,20 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
         .Where(endpoint => endpoint is { IsAllocated: true, Scheme: "http" or "https" })
         .MaxBy(endpoint => endpoint.Scheme == "https")?.Url;
 
-    /// <summary>Returns the requests of each resource.</summary>
+    /// <summary>Returns the traffic of each resource, and warns about the requests that are skipped.</summary>
     /// <exception cref="DistributedApplicationException">A file or a resource can't be found, or a file is invalid.</exception>
-    public ILookup<IResource, DrillRequest> Resolve(IEnumerable<RequestSource> sources)
+    public ILookup<IResource, ITraffic> Resolve(DrillOptions options, TimeProvider time, Action<string> warn)
     {
-        var requests = sources.SelectMany(Read).ToArray();
+        var requests = options.Requests.SelectMany(Read).ToArray();
         return requests.Length <= MaxRequests
-            ? requests.ToLookup(one => one.Resource, one => one.Request)
+            ? requests.GroupBy(one => (one.Resource, one.Request.Label)).SelectMany(same => same.Index()).ToLookup(
+                one => one.Item.Resource,
+                ITraffic (one) => new SingleRequest(
+                    one.Index == 0 ? one.Item.Request.Label : $"{one.Item.Request.Label} ({one.Index + 1})",
+                    one.Item.Request,
+                    GetOrigin(one.Item.Resource)!,
+                    new(options.IsStandalone),
+                    time))
             : throw new DistributedApplicationException(
                 $"A drill can send at most {MaxRequests} different requests. List only those that use Redis.");
     }
