@@ -18,6 +18,7 @@ namespace RedisTopologies.Hosting.Drills;
 /// <param name="DeleteKeys">Patterns of cache keys to delete from the drill's copy of the data.</param>
 /// <param name="NoLocalCache">Whether to disable the apps' in-memory cache tiers: <c>true</c> or <c>false</c>.</param>
 /// <param name="Baseline">The duration of the baseline, such as <c>30s</c>.</param>
+/// <param name="Jobs">The names of resources that run once.</param>
 internal sealed record DrillArguments(
     string? Scenarios = null,
     string? Requests = null,
@@ -29,7 +30,8 @@ internal sealed record DrillArguments(
     string? Env = null,
     string? DeleteKeys = null,
     string? NoLocalCache = null,
-    string? Baseline = null)
+    string? Baseline = null,
+    string? Jobs = null)
 {
     /// <summary>The maximum length of each list.</summary>
     public const int MaxLength = 4000;
@@ -45,6 +47,7 @@ internal sealed record DrillArguments(
         new("max-latency", "Latency budget", "The longest time that a request may take in a scenario.", "1s"),
         new("outage", "Outage duration", "How long Redis is down in an outage.", "15s"),
         new("baseline", "Baseline duration", "How long the apps are watched before the first fault.", "12s"),
+        new("jobs", "One-time jobs", "Resources that run once and must finish first, separated by commas.", "seeder"),
         new("env", "Environment", "The environment that provides the variables of the .http files.", "dev"),
         new("delete-keys", "Keys to delete", "Patterns of cache keys to delete from the drill's copy, separated by commas.", "product:*"),
         new("no-local-cache", "Disable local caches", "Turns off the in-memory tier of HybridCache and FusionCache during the drill."),
@@ -53,7 +56,7 @@ internal sealed record DrillArguments(
     /// <summary>Creates the arguments from a function that returns the value of each input by name, or null if it has none.</summary>
     public static DrillArguments Read(Func<string, string?> get) => new(
         get("scenarios"), get("requests"), get("accept"), get("max-errors"), get("max-latency"), get("outage"),
-        get("discover"), get("env"), get("delete-keys"), get("no-local-cache"), get("baseline"));
+        get("discover"), get("env"), get("delete-keys"), get("no-local-cache"), get("baseline"), get("jobs"));
 
     /// <summary>Parses the arguments and applies them to the specified options.</summary>
     /// <exception cref="DistributedApplicationException">An argument is invalid.</exception>
@@ -71,6 +74,8 @@ internal sealed record DrillArguments(
         }
 
         options.Accepted.UnionWith(Split(Accept).SelectMany(ParseAccepted));
+        Array.ForEach(Split(DeleteKeys), options.DeleteKeys.Add);
+        Array.ForEach(Split(Jobs), options.Jobs.Add);
         Apply("max-errors", MaxErrors, "a percentage from 0% to 100%, such as 1%", text => options.MaxErrors = ParseShare(text));
         Apply("max-latency", MaxLatency, "a time from 1ms to 30s, such as 500ms or 1s", text => options.MaxLatency = ParseTime(text));
         Apply("outage", Outage, "a time from 3s to 10m, such as 40s", text => options.OutageDuration = ParseTime(text));

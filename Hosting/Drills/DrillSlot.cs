@@ -51,7 +51,9 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
         }
 
         List<string> warnings = [];
-        var apps = await AppFinder.FindAsync(topology, options, appHostDirectory, warnings.Add, cancellationToken).ConfigureAwait(false);
+        var apps = await AppFinder.FindAsync(
+            topology, options, appHostDirectory, text => HostingLog.DrillProgress(logger, text), warnings.Add, cancellationToken)
+            .ConfigureAwait(false);
         var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
         var drill = new Drill(topology, options, apps, text =>
         {
@@ -60,7 +62,7 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
         });
         warnings.ForEach(drill.Progress.Warn);
         var lease = topology.Services.Leases.Acquire(
-            Operation.Drill, [topology.Name, .. apps.Where(app => app.Resource is not null).Select(app => app.Name)]);
+            Operation.Drill, [topology.Name, .. apps.Where(app => app is { Resource: not null, IsJudged: true }).Select(app => app.Name)]);
         (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);
         return Task.Run(RunAsync, CancellationToken.None);
 

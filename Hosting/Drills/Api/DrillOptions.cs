@@ -59,7 +59,7 @@ public sealed class DrillOptions
 
     /// <summary>
     /// Gets or sets a value indicating whether the drill looks for GET requests that reach Redis, in the apps' links and OpenAPI documents.
-    /// With the default, <see langword="null"/>, it does so if it's given no traffic and would have nothing to watch.
+    /// With the default, <see langword="null"/>, it does so if it has nothing to watch, or if <c>--drill</c> is given no traffic.
     /// </summary>
     public bool? Discover { get; set; }
 
@@ -73,6 +73,22 @@ public sealed class DrillOptions
     /// drill, so that every read reaches Redis. The impact can then be worse than in production.
     /// </summary>
     public bool DisableLocalCache { get; set; }
+
+    /// <summary>
+    /// Gets the patterns of cache keys to delete after each use, so that requests miss the cache. In a pattern, <c>*</c> matches any text.
+    /// Keys are deleted only from the drill's copy of the data, so this requires a single server.
+    /// </summary>
+    public IList<string> DeleteKeys { get; } = [];
+
+    /// <summary>
+    /// Gets the names of resources that run once, such as seeders. The drill waits until they have finished, and doesn't restart them.
+    /// You don't have to list a resource that's passed to <c>WaitForCompletion</c>.
+    /// </summary>
+    public IList<string> Jobs { get; } = [];
+
+    internal bool DiscoversFirst => Discover ?? (IsStandalone && Requests.Count == 0 && Traffic is null);
+
+    internal bool HasBudget => MaxErrors is not null || MaxLatency is not null || Budgets.Count > 0;
 
     /// <summary>
     /// Gets or sets a value indicating whether the AppHost runs only for this drill, because it was started with <c>--drill</c>.

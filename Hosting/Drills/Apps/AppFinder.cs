@@ -6,7 +6,7 @@ using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 
-/// <summary>Finds the apps of a drill: the running resources that reference the topology, and those that receive its requests.</summary>
+/// <summary>Finds the apps of a drill: the running resources that reference the topology, and those that can receive requests.</summary>
 internal static class AppFinder
 {
     /// <summary>The timeout of a traffic callback, as <see cref="DrillOptions.Traffic"/> documents it.</summary>
@@ -15,9 +15,16 @@ internal static class AppFinder
     /// <summary>Returns the apps, each with its requests.</summary>
     /// <exception cref="DistributedApplicationException">There is no app, or the options name something that doesn't exist.</exception>
     public static async Task<IReadOnlyList<DrilledApp>> FindAsync(
-        RunningTopology topology, DrillOptions options, string appHostDirectory, Action<string> warn, CancellationToken cancellationToken)
+        RunningTopology topology,
+        DrillOptions options,
+        string appHostDirectory,
+        Action<string> announce,
+        Action<string> warn,
+        CancellationToken cancellationToken)
     {
         var services = topology.Services;
+        await new OneTimeJobs(topology, options).WaitAsync([.. services.Model.Resources.Where(IsApp)], announce, cancellationToken)
+            .ConfigureAwait(false);
         Dictionary<IResource, IReadOnlySet<string>> references = [];
         foreach (var resource in services.Model.Resources.Where(IsApp).ToArray())
         {
@@ -30,10 +37,12 @@ internal static class AppFinder
         IResource[] users = [.. references.Where(one => topology.Plan.IsAmong(one.Value)).Select(one => one.Key)];
         IResource[] visible = [.. references.Keys.Where(resource => services.GetState(resource.Name) is not { IsHidden: true })];
         var requests = new RequestPlan([.. visible.Union(users)], users, appHostDirectory).Resolve(options, services.Time, warn);
-        var apps = users.Union(requests.Select(group => group.Key))
+        var frontEnds = visible.Where(resource => options.Discover != false && RequestPlan.GetOrigin(resource) is not null
+            && GetReachable(resource, references).Overlaps(users.Select(user => user.Name)));
+        var apps = users.Union(requests.Select(group => group.Key)).Union(frontEnds)
             .Select(resource => new DrilledApp(resource, users.Contains(resource))
             {
-                References = references[resource],
+                References = GetReachable(resource, references),
                 Health = HealthProbe.Create(resource, services.HealthChecks),
             }).ToList();
         apps.ForEach(app => app.Requests.AddRange(requests[app.Resource!].Select(traffic => new RequestLoop(traffic))));
@@ -46,7 +55,11 @@ internal static class AppFinder
             apps.Add(new(resource: null, usesRedis: false) { Requests = { calls }, References = apps.Select(app => app.Name).ToHashSet() });
         }
 
-        ValidateBudgets(options, apps);
+        if (!options.DiscoversFirst)
+        {
+            ValidateBudgets(options, apps);
+        }
+
         var names = services.Model.Resources.Select(resource => resource.Name).Append(DrilledApp.CallbackName);
         return options.Accepted.Select(one => one.Resource).Except(names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown
                 ? throw new DistributedApplicationException($"A finding of '{unknown}' is accepted, but there is no such resource.")
@@ -64,13 +77,13 @@ internal static class AppFinder
             .Select(resource => resource.Name);
 
     /// <summary>Throws if a budget applies to no request, because it would always be met.</summary>
-    private static void ValidateBudgets(DrillOptions options, List<DrilledApp> apps)
+    public static void ValidateBudgets(DrillOptions options, IEnumerable<DrilledApp> apps)
     {
         string[] requests = [.. apps.SelectMany(app => app.Labels, (app, label) => $"{app.Name}:{label}")];
-        if (requests.Length == 0 && (options.MaxErrors is not null || options.MaxLatency is not null || options.Budgets.Count > 0))
+        if (requests.Length == 0 && options.HasBudget)
         {
             throw new DistributedApplicationException(
-                "A budget applies to requests, but the drill has none. List one, such as '--requests /products'.");
+                "A budget applies to requests, but the drill has none. Add --discover, or list one, as in --requests \"GET /products\".");
         }
 
         if (options.Budgets.Keys.Except(requests, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
@@ -78,6 +91,17 @@ internal static class AppFinder
             throw new DistributedApplicationException(
                 $"'{unknown}' has a budget, but the drill doesn't send it. Its requests are {string.Join(", ", requests)}.");
         }
+    }
+
+    private static HashSet<string> GetReachable(IResource resource, Dictionary<IResource, IReadOnlySet<string>> references)
+    {
+        HashSet<string> names = [.. references[resource]];
+        while (references.FirstOrDefault(one => names.Contains(one.Key.Name) && !names.IsSupersetOf(one.Value)).Value is { } more)
+        {
+            names.UnionWith(more);
+        }
+
+        return names;
     }
 
     private static async Task<string> CallAsync(Func<CancellationToken, Task> traffic, CancellationToken cancellationToken)

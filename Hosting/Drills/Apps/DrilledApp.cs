@@ -41,10 +41,19 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     public bool UsesRedis => usesRedis;
 
-    /// <summary>Gets or sets a value indicating whether the drill restarts the app. That's true if it uses Redis or has failed.</summary>
-    public bool IsManaged { get => usesRedis || (resource is not null && (field |= HasExited)); set; }
+    /// <summary>Gets the scheme, host, and port of the app, or null if it has no HTTP endpoint.</summary>
+    public string? Origin => resource is null ? null : RequestPlan.GetOrigin(resource);
 
-    /// <summary>Gets the names of the resources that the app refers to. A traffic callback may call any app.</summary>
+    /// <summary>Gets or sets a value indicating whether the app has turned out to be a job that runs once.</summary>
+    public bool IsJob { get; set; }
+
+    /// <summary>Gets a value indicating whether the app gets a verdict. A front end does only if it receives requests.</summary>
+    public bool IsJudged => !IsJob && (usesRedis || Requests.Count > 0);
+
+    /// <summary>Gets or sets a value indicating whether the drill restarts the app. That's true if it uses Redis or has failed.</summary>
+    public bool IsManaged { get => IsJudged && (usesRedis || (resource is not null && (field |= HasExited))); set; }
+
+    /// <summary>Gets the names of the resources that the app refers to, directly or through other apps.</summary>
     public IReadOnlySet<string> References { get; init; } = new HashSet<string>(StringComparer.Ordinal);
 
     public AppTraffic Traffic { get; } = new();

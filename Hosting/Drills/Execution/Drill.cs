@@ -25,13 +25,14 @@ internal sealed class Drill
     private readonly Judge _judge;
     private readonly DrillSession _session;
     private bool _needsRestart;
+    private string? _obstacle;
 
     /// <summary>Initializes a new instance in which every result is pending.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="options">The options of the drill.</param>
     /// <param name="apps">The apps.</param>
     /// <param name="announce">Receives a sentence for each step, finding, and warning.</param>
-    /// <exception cref="DistributedApplicationException">No selected scenario applies.</exception>
+    /// <exception cref="DistributedApplicationException">No selected scenario applies, or keys would be deleted from real data.</exception>
     public Drill(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, Action<string> announce)
     {
         var selected = DrillScenario.All.Prepend(DrillScenario.NoFault).Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
@@ -51,10 +52,16 @@ internal sealed class Drill
             RecoveryTimeout = options.RecoveryTimeout.TotalSeconds,
             SettleTime = Math.Min(
                 Math.Max(TotalSettleTime / _scenarios.Length, SettleTime.Min), SettleTime.MaxBaselines * options.Baseline.TotalSeconds),
-            Apps = [.. apps.Select(app => app.Timeline)],
+            Apps = [.. apps.Where(app => app.IsJudged).Select(app => app.Timeline)],
         });
         Progress = new(new ReportBuilder(topology.Name, infos, _judge, options), clock, announce);
-        _session = new(topology, apps, clock, Progress);
+        _session = new(topology, apps, options, clock, Progress);
+        if (options.DeleteKeys.Count > 0 && !_session.Servers.IsCopy)
+        {
+            throw new DistributedApplicationException(
+                $"Keys are deleted only from a copy of the data, and a drill of {topology.Name} runs on its own nodes. "
+                + "Remove --delete-keys, or drill a single server.");
+        }
     }
 
     public DrillProgress Progress { get; }
@@ -77,7 +84,7 @@ internal sealed class Drill
 
             Progress.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");
             await _session.RunAsync(RunPhasesAsync, cancellationToken).ConfigureAwait(false);
-            return Progress.Finish(HasWork() ? null : $"The drill of {topology.Name} is inconclusive, because there was nothing to watch.");
+            return Progress.Finish(_obstacle is null ? null : $"The drill of {topology.Name} is inconclusive, because {_obstacle}.");
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -89,14 +96,17 @@ internal sealed class Drill
         }
     }
 
-    private bool HasWork() => Timeline.Apps.Any(app => _judge.GetBaseline(app) is { WatchesRedis: true } or { Requests.Count: > 0 });
-
     private async Task RunPhasesAsync(CancellationToken cancellationToken)
     {
-        await new AppStartup(_session, _judge).RunAsync(cancellationToken).ConfigureAwait(false);
-        Progress.Begin("Recording the baseline.");
-        await RecordAsync(PhaseKind.Baseline, _options.Baseline.TotalSeconds, cancellationToken).ConfigureAwait(false);
-        foreach (var (index, scenario) in _scenarios.Index().TakeWhile(_ => HasWork()))
+        _obstacle = await new BaselineRun(_session, _judge, _options, Progress).RunAsync(_scenarios, cancellationToken)
+            .ConfigureAwait(false);
+        if (_obstacle is not null)
+        {
+            return;
+        }
+
+        Progress.Update();
+        foreach (var (index, scenario) in _scenarios.Index())
         {
             await RunTrialAsync(scenario, $"Running {scenario} ({index + 1} of {_scenarios.Length}).", cancellationToken)
                 .ConfigureAwait(false);
@@ -142,8 +152,9 @@ internal sealed class Drill
         await RestartAsync(cancellationToken).ConfigureAwait(false);
         Progress.Begin("Watching the apps without a fault to confirm a finding.");
         var remaining = age - (_session.Recorder.Now - _session.Control.StartTime) + AppSample.Interval;
-        await RecordAsync(PhaseKind.Control, new[] { remaining, ControlTime.Min, _options.Baseline.TotalSeconds }.Max(), cancellationToken)
-            .ConfigureAwait(false);
+        var seconds = new[] { remaining, ControlTime.Min, _options.Baseline.TotalSeconds }.Max();
+        await _session.RecordAsync(Timeline, PhaseKind.Control, seconds, cancellationToken).ConfigureAwait(false);
+        Progress.Update();
         _needsRestart = _session.Apps.Any(app => app.HasExited);
     }
 
@@ -152,16 +163,5 @@ internal sealed class Drill
         Progress.Begin(_session.Servers.IsCopy ? "Restarting the apps on a new copy of the data." : "Restarting the apps.");
         await _session.Recorder.RecordDuringAsync(_session.ResetAsync(cancellationToken)).ConfigureAwait(false);
         await new AppStartup(_session, _judge).RunAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private async Task RecordAsync(PhaseKind kind, double seconds, CancellationToken cancellationToken)
-    {
-        var recorder = _session.Recorder;
-        var phase = new Phase(kind, recorder.Now) { HasFreshData = kind == PhaseKind.Baseline || _session.Servers.IsCopy };
-        Timeline.Phases.Add(phase);
-        await _session.RecordUntilAsync(() => recorder.Now - phase.Start > seconds - (AppSample.Interval / 2), cancellationToken)
-            .ConfigureAwait(false);
-        phase.End = recorder.Now;
-        Progress.Update();
     }
 }

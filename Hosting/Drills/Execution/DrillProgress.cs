@@ -12,6 +12,7 @@ internal sealed class DrillProgress(ReportBuilder builder, DrillClock clock, Act
     private readonly HashSet<string> _announced = [];
     private volatile DrillReport _report = builder.Build(builder.GetVerdicts(isFinal: false));
     private volatile string _step = "Starting.";
+    private volatile string[] _coverage = [];
     private Verdict[] _provisional = [];
 
     /// <summary>Gets the verdicts as of the last completed phase.</summary>
@@ -20,6 +21,17 @@ internal sealed class DrillProgress(ReportBuilder builder, DrillClock clock, Act
     public DrillReport Report => Complete(_report) with { Outcome = DrillOutcome.Running, Summary = _step };
 
     public void Begin(string step) => announce(_step = step);
+
+    /// <summary>Sets the report's coverage, and announces the sentences that are new under a heading.</summary>
+    public void ShowCoverage(string heading, string[] sentences)
+    {
+        if (sentences.Except(_coverage).ToList() is [_, ..] added)
+        {
+            announce(string.Join("\n  ", added.Prepend(heading)));
+        }
+
+        _coverage = sentences;
+    }
 
     public void Warn(string warning)
     {
@@ -94,7 +106,7 @@ internal sealed class DrillProgress(ReportBuilder builder, DrillClock clock, Act
     {
         lock (_gate)
         {
-            return report with { Seconds = (int)clock.Now, Warnings = [.. report.Warnings, .. _warnings] };
+            return report with { Seconds = (int)clock.Now, Coverage = _coverage, Warnings = [.. report.Warnings, .. _warnings] };
         }
     }
 }

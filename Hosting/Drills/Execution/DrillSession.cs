@@ -1,7 +1,9 @@
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Servers;
+using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Faults;
 using RedisTopologies.Hosting.Faults.Callers;
 using RedisTopologies.Hosting.Running;
@@ -9,7 +11,8 @@ using RedisTopologies.Hosting.Running;
 namespace RedisTopologies.Hosting.Drills.Execution;
 
 /// <summary>Puts the apps under observation, sends their traffic, and restores them afterward.</summary>
-internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<DrilledApp> apps, DrillClock clock, DrillProgress progress)
+internal sealed class DrillSession(
+    RunningTopology topology, IReadOnlyList<DrilledApp> apps, DrillOptions options, DrillClock clock, DrillProgress progress)
 {
     /// <summary>The time that the apps have to start again after the drill.</summary>
     private static readonly TimeSpan RestoreTimeout = TimeSpan.FromSeconds(90);
@@ -21,10 +24,17 @@ internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<Drill
     private static readonly TimeSpan ProcessInterval = TimeSpan.FromSeconds(2);
 
     private ClientRecorder? _clients;
+    private CancellationToken _sending;
 
     public RunningTopology Topology => topology;
 
-    public IReadOnlyList<DrilledApp> Apps => apps;
+    /// <summary>Gets the apps that are judged.</summary>
+    public IReadOnlyList<DrilledApp> Apps => [.. apps.Where(app => app.IsJudged)];
+
+    /// <summary>Gets the apps, including the front ends that have no requests yet.</summary>
+    public IReadOnlyList<DrilledApp> Candidates => apps;
+
+    public KeyDeleter Keys => field ??= new([.. options.DeleteKeys], Servers);
 
     public DrillClock Clock => clock;
 
@@ -58,10 +68,15 @@ internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<Drill
             await Control.StopAsync(cancellationToken).ConfigureAwait(false);
             await (Servers.IsCopy ? Servers.CopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
             await topology.Controller.FaultRelay!.ObserveClientsAsync(_clients, cancellationToken).ConfigureAwait(false);
-            RequestLoop[] loops = [.. apps.SelectMany(app => app.Requests.Append(app.Health)).OfType<RequestLoop>()];
-            foreach (var (index, loop) in loops.Index())
+            using var localCaches = options.DisableLocalCache
+                ? LocalCacheSwitch.Disable(apps.Where(app => app.UsesRedis).Select(app => app.Resource!))
+                : null;
+            _sending = sending.Token;
+            Start([.. Apps.SelectMany(app => app.Requests.Append(app.Health)).OfType<RequestLoop>()]);
+            if (options.DeleteKeys.Count > 0)
             {
-                _ = loop.RunAsync(RequestLoop.Interval * index / loops.Length, clock, sending.Token);
+                apps.ToList().ForEach(app => app.Traffic.OnKeyUsed = Keys.OnUsed);
+                _ = RepeatAsync(KeyDeleter.Interval, () => Keys.DeleteAsync(_sending), _sending);
             }
 
             _ = FollowQueuesAsync(sending.Token);
@@ -71,11 +86,25 @@ internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<Drill
         }
         finally
         {
-            progress.Begin("Restoring the apps.");
+            progress.Begin(options.IsStandalone ? "Stopping the apps." : "Restoring the apps.");
             await sending.CancelAsync().ConfigureAwait(false);
             await (hasStoppedApps ? RestoreAsync(shutdown) : Servers.StopCopyAsync(shutdown)).ConfigureAwait(false);
             await following.CancelAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Starts sending further requests. The recorder mustn't be running.</summary>
+    public void AddTraffic(IReadOnlyList<(DrilledApp App, ITraffic Traffic)> added)
+    {
+        var loops = added.Select(one => one.App).Except(Apps).Select(app => app.Health).OfType<RequestLoop>().ToList();
+        foreach (var (app, traffic) in added)
+        {
+            traffic.Labels.ToList().ForEach(label => app.Timeline.Requests[label] = []);
+            app.Requests.Add(new(traffic));
+            loops.Add(app.Requests[^1]);
+        }
+
+        Start(loops);
     }
 
     /// <summary>Stops the apps. If they use a copy of the data, it's replaced with a new one.</summary>
@@ -99,6 +128,24 @@ internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<Drill
             return condition();
         },
         cancellationToken);
+
+    /// <summary>Records a phase without a fault.</summary>
+    public async Task RecordAsync(DrillTimeline timeline, PhaseKind kind, double seconds, CancellationToken cancellationToken)
+    {
+        var phase = new Phase(kind, Recorder.Now) { HasFreshData = kind == PhaseKind.Baseline || Servers.IsCopy };
+        timeline.Phases.Add(phase);
+        await RecordUntilAsync(() => Recorder.Now - phase.Start > seconds - (AppSample.Interval / 2), cancellationToken)
+            .ConfigureAwait(false);
+        phase.End = Recorder.Now;
+    }
+
+    private void Start(List<RequestLoop> loops)
+    {
+        foreach (var (index, loop) in loops.Index())
+        {
+            _ = loop.RunAsync(RequestLoop.Interval * index / loops.Count, clock, _sending);
+        }
+    }
 
     private async Task RepeatAsync(TimeSpan interval, Func<Task> probe, CancellationToken stopping)
     {
@@ -172,10 +219,19 @@ internal sealed class DrillSession(RunningTopology topology, IReadOnlyList<Drill
         }
 
         var stopping = Servers.StopCopyAsync(shutdown);
+        if (options.IsStandalone)
+        {
+            await stopping.ConfigureAwait(false);
+            return;
+        }
+
+        // A job that the drill interrupted has finished only on the copy, so it runs again.
+        var restored = Apps;
+        apps.ToList().ForEach(app => app.IsJob &= !Servers.IsCopy);
         await Control.StartAsync(skipsWaits: false, shutdown).ConfigureAwait(false);
         await stopping.ConfigureAwait(false);
-        await Control.WaitAsync(() => apps.All(app => app.IsRunning || app.HasEnded), RestoreTimeout, shutdown).ConfigureAwait(false);
-        foreach (var app in apps.Where(app => !app.IsRunning))
+        await Control.WaitAsync(() => restored.All(app => app.IsRunning || app.HasEnded), RestoreTimeout, shutdown).ConfigureAwait(false);
+        foreach (var app in restored.Where(app => !app.IsRunning))
         {
             progress.Warn($"{app.Name} didn't start again after the drill. Check its console log.");
         }

@@ -20,7 +20,6 @@ internal static class Coverage
 
     public static IEnumerable<string> GetWarnings(AppTimeline app, Baseline baseline)
     {
-        const string longerBaseline = $"set {nameof(DrillOptions)}.{nameof(DrillOptions.Baseline)} to more than twice its interval.";
         foreach (var (request, status) in baseline.FailingRequests)
         {
             yield return $"{app.Name}: {request} isn't judged, because it doesn't succeed without a fault ({status}).";
@@ -31,17 +30,12 @@ internal static class Coverage
             yield return $"The health of {app.Name} isn't judged, because its health check fails without a fault.";
         }
 
-        if (app.UsesRedis && !baseline.WatchesRedis)
-        {
-            yield return $"{app.Name} has no recurring Redis traffic, so it can't pass. List a request that uses Redis, such as "
-                + $"'--requests {app.Name}:/products' or an .http file. For infrequent work, {longerBaseline}";
-        }
-
         if (GetUnwatched(app, baseline) is [_, ..] unwatched)
         {
             yield return $"This work of {app.Name} was seen but not watched, because it didn't recur regularly: "
                 + string.Join(", ", unwatched.Take(MaxListed.Warning)) + (unwatched.Length > MaxListed.Warning ? " and more" : null)
-                + $". To watch a scheduled job, {longerBaseline}";
+                + $". To watch a scheduled job, set {nameof(DrillOptions)}.{nameof(DrillOptions.Baseline)} or --baseline to more than "
+                + "twice its interval.";
         }
     }
 

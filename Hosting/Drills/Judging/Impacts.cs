@@ -91,7 +91,8 @@ internal static class Impacts
             .Max(app => Array.Find(app.GetPeriod(start, end).Samples, sample => sample.Connections.Opened > 0)?.Time) ?? start;
         double GetFirstSuccess(double start) => all.Find(result => result.Start >= start && result.IsSuccess)?.End ?? double.MaxValue;
         var attempt = GetFirstAttempt(trial.Phase.Start, trial.Phase.FaultEnd);
-        var normal = Math.Max(GetFirstSuccess(0) - GetFirstAttempt(0, trial.Baseline.First.Start), 0);
+        var ready = Math.Min(GetFirstSuccess(0), trial.App.ReadyTime ?? double.MaxValue);
+        var normal = Math.Max(ready - GetFirstAttempt(0, trial.Baseline.First.Start), 0);
         var allowed = Math.Min(1 + (StartTolerance * normal), (trial.Phase.FaultEnd - attempt) / 2);
         return Math.Min(GetFirstSuccess(trial.Phase.Start), attempt + allowed);
     }

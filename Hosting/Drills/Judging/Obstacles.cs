@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -9,25 +10,46 @@ internal static class Obstacles
     /// <summary>The share of bad requests in a baseline above which the app may already have been broken.</summary>
     private const double MaxBadShare = 0.5;
 
-    /// <summary>Returns the reason that an app's recovery isn't a pass, or null if there is none.</summary>
-    public static string? FindForPass(Judge judge, Trial trial)
+    /// <summary>Returns the reason that a scenario doesn't exercise an app, or null if it does.</summary>
+    /// <param name="judge">The judge of the timeline.</param>
+    /// <param name="app">The app.</param>
+    /// <param name="traits">The traits of the scenario.</param>
+    /// <param name="options">The options. With <c>--drill</c>, a front end isn't covered unless an app behind it is.</param>
+    /// <param name="baseline">The app's baseline, or null for the latest.</param>
+    public static string? FindGap(Judge judge, AppTimeline app, ScenarioTraits traits, DrillOptions options, Baseline? baseline = null)
     {
-        var (app, baseline) = (trial.App, trial.Baseline);
-        var isWatched = baseline.WatchesRedis
-            || (!app.UsesRedis && baseline.Requests.Count > 0 && trial.Timeline.Apps.Any(other => judge.GetBaseline(other).WatchesRedis));
+        baseline ??= judge.GetBaseline(app);
+        if (!app.UsesRedis && !baseline.WatchesRedis && baseline.Requests.Count > 0
+            && judge.Timeline.Apps.Where(other => judge.GetBaseline(other).WatchesRedis).ToList() is [_, ..] active)
+        {
+            var isKnown = judge.Timeline.Apps.Any(other => other.UsesRedis && app.Dependencies.Contains(other.Name));
+            return !options.IsStandalone || active.Exists(other =>
+                (!isKnown || app.Dependencies.Contains(other.Name)) && FindGap(judge, other, traits, options) is null)
+                ? null
+                : "This scenario covers none of the apps that it calls.";
+        }
 
         // An app that reads keys probably writes them too, for example after a cache miss. One that only uses channels may not.
-        var needsWrites = trial.Phase.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites)
+        var needsWrites = traits.HasFlag(ScenarioTraits.AffectsOnlyWrites)
             && (app.Signals.Exists(signal => signal.IsStored) || baseline.Watched.Any(signal => signal.Kind == SignalKind.Read));
-        return !isWatched ? "There was nothing to watch: no Redis command or subscription recurred in the baseline."
-            : trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
+        return !baseline.WatchesRedis ? "There was nothing to watch: no Redis command or subscription recurred in the baseline."
+            : needsWrites && !baseline.WatchesWrites
+                ? "This scenario affects only writes, and no write recurred in the baseline."
+                    + (options.IsStandalone
+                        ? null
+                        : " List a request that writes, increase the baseline, or accept this if the app only reads.")
+            : null;
+    }
+
+    /// <summary>Returns any other reason that an app's recovery isn't a pass, or null if there is none.</summary>
+    public static string? FindForPass(Trial trial)
+    {
+        var (app, baseline) = (trial.App, trial.Baseline);
+        return trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
             : trial.Before.Samples is [.., { IsDown: true }] && !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
                 ? "It had exited just before the fault. Check its console log."
             : baseline.Requests.FirstOrDefault(one => one.Value.BadShare > MaxBadShare).Key is { } unreliable
                 ? $"{unreliable} fails too often without a fault to show a recovery."
-            : needsWrites && !baseline.WatchesWrites
-                ? "This scenario affects only writes, and no write recurred in the baseline. "
-                    + "List a request that writes, increase the baseline, or accept this if the app only reads."
             : null;
     }
 

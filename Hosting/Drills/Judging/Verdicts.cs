@@ -113,6 +113,10 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
         {
             Evidence = [.. doubts, .. tries.SkipLast(1).Where(MayBeChance).SelectMany(DescribeFirstTry)],
             Impact = impact,
+
+            // An app whose own requests fail may be idle only because it's broken.
+            IsUncovered = outcome == DrillOutcome.Inconclusive && !doubts.Except(tries.Select(FindGap)).Any()
+                && shown.Trial.Baseline.FailingRequests.Count == 0,
             Seconds = outcome is DrillOutcome.Passed or DrillOutcome.Failed
                 ? (int)((timed.RecoveredAt ?? timed.Trial.Now) - timed.Trial.Phase.FaultEnd)
                 : null,
@@ -130,6 +134,8 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
         && !assessment.Trial.Last.IsDown && assessment.Doubts.All(doubt => doubt.Needs == Confirmation.ControlAndRepetition);
 
     private static string[] DescribeFirstTry(Assessment first) => ["The first try had no verdict.", .. GetEvidence(first, first.Doubts)];
+
+    private string? FindGap(Assessment one) => Obstacles.FindGap(judge, app, one.Trial.Phase.Traits, options, one.Trial.Baseline);
 
     private Verdict Accept(Verdict verdict)
     {
@@ -162,7 +168,7 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
     /// <summary>Returns the reasons that a trial has no verdict. A later try settles a doubt that may be chance.</summary>
     private string[] GetDoubts(Assessment assessment, string? obstacle, bool isLast) =>
         obstacle is not null ? [obstacle, .. GetEvidence(assessment, assessment.Failures)]
-        : assessment.HasRecovered ? (Obstacles.FindForPass(judge, assessment.Trial) is { } reason ? [reason] : [])
+        : assessment.HasRecovered ? ((Obstacles.FindForPass(assessment.Trial) ?? FindGap(assessment)) is { } reason ? [reason] : [])
         : !assessment.IsUndecided || (!isLast && MayBeChance(assessment)) ? []
         : assessment.Doubts.Count == 0 ? ["It kept alternating between working and failing."]
         : ["It neither recovered nor clearly failed:", .. GetEvidence(assessment, assessment.Doubts)];
@@ -171,6 +177,8 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
     [
         unconfirmed.Support switch
         {
+            Support.Contradicted when unconfirmed.Problem.IsExit && app.Exits.TrueForAll(exit => exit.Code == 0) =>
+                $"This also happens without a fault. If it's a job that runs once, pass --jobs {app.Name}.",
             Support.Contradicted when judge.GetControls(app).All(control => control.Trial.Phase.HasFreshData) =>
                 "This also happens after a restart without a fault:",
             Support.Contradicted => "This continued after a restart. The data can't be reset, so the fault may or may not be the cause:",

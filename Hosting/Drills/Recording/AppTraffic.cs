@@ -38,6 +38,9 @@ internal sealed partial class AppTraffic
 
     public IReadOnlyList<ClientLibrary> Clients => _clients;
 
+    /// <summary>Gets or sets a callback that receives the database and the first key of each command.</summary>
+    public Action<int, ReadOnlySpan<byte>>? OnKeyUsed { get; set; }
+
     /// <summary>Gets the queues, each in its most frequent role. An app can also move jobs from a processing list back.</summary>
     public IEnumerable<ConsumedQueue> Queues => _queues.OrderByDescending(queue => queue.Uses)
         .DistinctBy(queue => (queue.Database, Convert.ToHexString(queue.Key), Convert.ToHexString(queue.Group)));
@@ -85,6 +88,7 @@ internal sealed partial class AppTraffic
         for (; activity is not null; activity = activity.ForAllKeys)
         {
             ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, (activity.Index, process), out _);
+            activity.Unmetered += count;
             sum = (sum.Count + count, sum.Waiting + waiting);
         }
     }
@@ -124,6 +128,19 @@ internal sealed partial class AppTraffic
         {
             (var totals, Totals) = (Totals, default);
             return totals;
+        }
+    }
+
+    /// <summary>Returns the successful commands since the previous call. The caller needn't hold the lock.</summary>
+    public List<(Signal Signal, long Count)> TakeCommands()
+    {
+        lock (Gate)
+        {
+            var used = _activities.Values
+                .Where(one => one is { Unmetered: > 0, Signal: { Kind: SignalKind.Read or SignalKind.Write, Pattern: not null } }).ToList();
+            var commands = used.ConvertAll(activity => (activity.Signal, activity.Unmetered));
+            used.ForEach(activity => activity.Unmetered = 0);
+            return commands;
         }
     }
 
@@ -182,4 +199,7 @@ internal sealed class Activity(int index, Signal signal, Activity? forAllKeys)
     public Activity? ForAllKeys => forAllKeys;
 
     public string Description { get; } = signal.ToString();
+
+    /// <summary>Gets or sets the count since the last call to <see cref="AppTraffic.TakeCommands"/>.</summary>
+    public long Unmetered { get; set; }
 }

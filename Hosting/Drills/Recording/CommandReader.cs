@@ -149,8 +149,16 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
         }
     }
 
-    private Activity? Get(SignalKind kind, string command, ReadOnlySpan<byte> key, int? database = null) =>
-        IsHousekeeping(key) ? null : traffic.GetActivity(kind, command, traffic.Patterns.Get(key), database ?? Database);
+    private Activity? Get(SignalKind kind, string command, ReadOnlySpan<byte> key, int? database = null)
+    {
+        if (IsHousekeeping(key))
+        {
+            return null;
+        }
+
+        traffic.OnKeyUsed?.Invoke(Database, key);
+        return traffic.GetActivity(kind, command, traffic.Patterns.Get(key), database ?? Database);
+    }
 
     /// <summary>Reads <c>SETNAME name</c>, <c>LIB-NAME name</c> and <c>LIB-VER version</c>, wherever they are in a command.</summary>
     private void ReadIdentity(RespStrings arguments)

@@ -35,7 +35,8 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         {
             Name = name,
             Outcome = outcome,
-            Summary = affected == 0 ? summary : $"{summary} Users were affected in {Units.Count(affected, "scenario")}.",
+            Summary = summary + (affected == 0 ? null : $" Users were affected in {Units.Count(affected, "scenario")}.")
+                + (options.IsStandalone && abortReason is null ? DescribeGaps(results) : null),
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
             Results = results,
@@ -48,6 +49,11 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             ],
         };
     }
+
+    /// <summary>Returns sentences that qualify a verdict, each with a leading space.</summary>
+    private string DescribeGaps(DrillResult[] results) =>
+        (results.Count(one => one.IsUncovered) is > 0 and var count ? $" Not covered: {count} of {results.Length} results." : null)
+        + (Apps.All(app => app.Requests.Count == 0) ? " It sent no requests, so the impact on users is unknown." : null);
 
     /// <summary>Combines the advice for apps in different languages that have the same cause.</summary>
     private static DrillCause Merge(string id, IEnumerable<DrillCause> causes) => new(
@@ -69,14 +75,16 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
     private (DrillOutcome Outcome, string Summary) Conclude(DrillResult[] results, string? abortReason)
     {
         var findings = results.Count(result => result is { Outcome: DrillOutcome.Failed or DrillOutcome.Exited, IsAccepted: false });
-        var open = results.Count(result => result is { Outcome: DrillOutcome.Inconclusive, IsAccepted: false });
+        var open = results.Count(result => result is { Outcome: DrillOutcome.Inconclusive, IsAccepted: false }
+            && !(result.IsUncovered && options.IsStandalone));
         var accepted = results.Count(one => one.IsAccepted) is > 0 and var count ? $", with {Units.Count(count, "accepted result")}" : null;
+        var passed = results.Where(one => one.IsAccepted || !one.IsUncovered).DistinctBy(one => one.Scenario).Count();
         var drill = $"The drill of {name}";
         return findings > 0 ? (DrillOutcome.Failed, $"{drill} has {Units.Count(findings, "finding")}. {abortReason}".TrimEnd())
             : abortReason is not null ? (DrillOutcome.Inconclusive, abortReason)
             : open > 0 ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive: {Units.Count(open, "result")} had no verdict.")
             : results.Any(one => one.Outcome == DrillOutcome.Inconclusive) && results.All(one => one.Outcome != DrillOutcome.Passed)
                 ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive, because nothing was seen to recover.")
-            : (DrillOutcome.Passed, $"{drill} passed {Units.Count(scenarios.Count(one => one.SkipReason is null), "scenario")}{accepted}.");
+            : (DrillOutcome.Passed, $"{drill} passed {Units.Count(passed, "scenario")}{accepted}.");
     }
 }

@@ -34,6 +34,11 @@ internal sealed record AppTimeline(string Name)
 
     public List<DrillRequestCost> Costs { get; init; } = [];
 
+    /// <summary>
+    /// Gets or sets the estimated time at which the app could first have answered its discovered requests, or null if it has none.
+    /// </summary>
+    public double? ReadyTime { get; set; }
+
     /// <summary>Gets the times at which the drill started the app or one of its replicas.</summary>
     public List<double> Starts { get; init; } = [];
 

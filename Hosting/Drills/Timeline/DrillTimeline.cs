@@ -26,7 +26,8 @@ internal sealed record DrillTimeline
     /// <summary>Gets the seconds for which an app must behave normally to count as recovered.</summary>
     public required double SettleTime { get; init; }
 
-    public required IReadOnlyList<AppTimeline> Apps { get; init; }
+    /// <summary>Gets or sets the apps that are judged. They don't change after the baseline.</summary>
+    public required IReadOnlyList<AppTimeline> Apps { get; set; }
 
     public List<Phase> Phases { get; init; } = [];
 

@@ -51,6 +51,8 @@ internal sealed class SimulatedDrill
 
     public DrillOptions Options { get; } = new();
 
+    public Judge Judge => _judge;
+
     public DrillReport Report => Build(_judge, Options);
 
     /// <summary>Gets the result of the last scenario for the last app.</summary>

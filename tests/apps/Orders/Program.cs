@@ -3,6 +3,18 @@ using StackExchange.Redis;
 
 var builder = WebApplication.CreateBuilder();
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
+if (builder.Configuration["BACKEND"] is { } backend)
+{
+    // This front end reaches Redis only through another instance of the app.
+    using var client = new HttpClient { BaseAddress = new(backend) };
+    var site = builder.Build();
+    site.MapGet("/", () => Results.Content("<a href=prices>Prices</a><a href=account>Account</a><form method=post></form>", "text/html"));
+    site.MapGet("/prices", (HttpRequest request) => client.GetStringAsync($"/prices{request.QueryString}"));
+    site.MapGet("/account", () => Results.Redirect("/login"));
+    await site.RunAsync();
+    return;
+}
+
 var isFixed = args.Contains("fixed");
 var options = ConfigurationOptions.Parse(builder.Configuration.GetConnectionString("cache")!);
 options.AbortOnConnectFail = !isFixed;
@@ -23,7 +35,15 @@ app.MapGet("/orders", async () =>
     await database.StringSetAsync(key, "secret-value", TimeSpan.FromMinutes(5));
     return (await database.StringGetAsync(key)).HasValue;
 });
+app.MapGet("/prices", async (HttpRequest request) => (await database.StringGetAsync($"prices{request.QueryString}")).HasValue
+    || await database.StringSetAsync($"prices{request.QueryString}", "secret-value", TimeSpan.FromHours(1)));
 app.MapGet("/quiet", () => "This doesn't use Redis.");
+
+if (args.Contains("seeder"))
+{
+    await RepeatAsync(() => database.StringIncrementAsync($"{name}:rows"), count: 24);
+    return;
+}
 
 if (args.Contains("subscriber"))
 {

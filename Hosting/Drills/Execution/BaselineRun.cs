@@ -1,0 +1,92 @@
+using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Execution;
+
+/// <summary>Runs everything before the first fault: the start of the apps, the coverage check, and the baseline.</summary>
+internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOptions options, DrillProgress progress)
+{
+    private readonly AppStartup _startup = new(session, judge);
+
+    /// <summary>Returns the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
+    /// <exception cref="DistributedApplicationException">A budget names a request that wasn't discovered.</exception>
+    public async Task<string?> RunAsync(IReadOnlyList<DrillScenario> scenarios, CancellationToken cancellationToken)
+    {
+        await _startup.BeginAsync(cancellationToken).ConfigureAwait(false);
+        var check = new CoverageCheck(session, options, progress);
+        var facts = await check.RunAsync(options.DiscoversFirst, cancellationToken).ConfigureAwait(false);
+        await RecordAsync(facts, cancellationToken).ConfigureAwait(false);
+        if (options is { Discover: null, IsStandalone: false } && facts.HasSites
+            && new CoverageAdvice(judge, facts, options, scenarios) is { WatchesRedis: false, HasOnlyFailures: false })
+        {
+            var known = session.Apps.Sum(app => app.Requests.Count);
+            facts = await check.RunAsync(discovers: true, cancellationToken).ConfigureAwait(false);
+            await (session.Apps.Sum(app => app.Requests.Count) > known ? RecordAsync(facts, cancellationToken) : Task.CompletedTask)
+                .ConfigureAwait(false);
+        }
+
+        var advice = new CoverageAdvice(judge, facts, options, scenarios);
+        var unmatched = session.Keys.Unmatched.Select(pattern => $"No key that the apps used matches {pattern}.");
+        progress.ShowCoverage(
+            "Coverage after the baseline:", [.. facts.Describe(), .. Disclose(facts), .. unmatched, .. advice.Describe()]);
+        if (advice.Obstacle is null)
+        {
+            AppFinder.ValidateBudgets(options, session.Apps);
+        }
+
+        return advice.Obstacle;
+    }
+
+    /// <summary>Shows what the requests cover, and records a baseline that replaces any earlier one.</summary>
+    private async Task RecordAsync(CoverageFacts facts, CancellationToken cancellationToken)
+    {
+        judge.Timeline.Phases.RemoveAll(phase => phase.Kind == PhaseKind.Baseline);
+        UpdateApps();
+        var idle = session.Apps.Where(app => app.UsesRedis && (facts.HasDiscovered || facts.Requests.Count > 0)
+            && !app.Timeline.Signals.Exists(signal => signal.IsWork || signal.Kind == SignalKind.Subscription)
+            && !facts.Requests.SelectMany(request => request.Signals).Any(one => one.App == app.Name));
+        progress.ShowCoverage(
+            "Coverage:", [.. facts.Describe(), .. Disclose(facts), .. idle.Select(app => $"{app.Name} has been idle so far.")]);
+
+        await _startup.FinishAsync(facts.HasDiscovered, cancellationToken).ConfigureAwait(false);
+        progress.Begin("Recording the baseline.");
+        await session.RecordAsync(judge.Timeline, PhaseKind.Baseline, options.Baseline.TotalSeconds, cancellationToken)
+            .ConfigureAwait(false);
+        UpdateApps();
+    }
+
+    /// <summary>Adds the front ends that have received requests to the timeline, and removes the jobs that have finished.</summary>
+    private void UpdateApps()
+    {
+        // A .NET host also exits with code 0 when a background service throws.
+        foreach (var app in session.Apps.Where(app => session.Apps.Count > 1
+            && app is { Requests: [], IsStopped: true, Timeline.Exits: [{ Code: 0 }] }
+            && app.Timeline.GetPeriod(0, double.MaxValue).Samples.All(sample => sample.LoggedErrors.Count == 0)))
+        {
+            app.IsJob = true;
+            progress.Warn(
+                $"{app.Name} finished by itself, so it isn't judged. To let it finish before the drill begins, pass --jobs {app.Name}.");
+        }
+
+        judge.Timeline.Apps = [.. session.Apps.Select(app => app.Timeline)];
+    }
+
+    /// <summary>Returns a sentence for each option that makes the apps behave differently than in production.</summary>
+    private IEnumerable<string> Disclose(CoverageFacts facts)
+    {
+        const string effect = "so the impact can be worse than in production.";
+        if (options.DisableLocalCache)
+        {
+            yield return facts.LocalCaches.Values.Any(library => library is not null)
+                ? $"The memory tier of HybridCache and FusionCache is disabled, {effect}"
+                : "Memory tiers are disabled, but no app seems to use HybridCache or FusionCache.";
+        }
+
+        if (options.DeleteKeys.Count > 0)
+        {
+            yield return $"Keys that match {string.Join(" or ", options.DeleteKeys)} are deleted from the copy after each use, {effect} "
+                + "Stale values in those keys go unnoticed.";
+        }
+    }
+}

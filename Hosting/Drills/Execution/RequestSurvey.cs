@@ -1,0 +1,166 @@
+using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Caches;
+using RedisTopologies.Hosting.Drills.Discovery;
+using RedisTopologies.Hosting.Drills.Requests;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Execution;
+
+/// <summary>Finds out which of the listed requests reach Redis, and looks for others that do. It doesn't change the timeline.</summary>
+internal sealed class RequestSurvey(DrillSession session)
+{
+    /// <summary>The maximum number of discovered requests that are kept, in total and for one app and set of commands.</summary>
+    private static readonly (int Total, int Alike) MaxKept = (12, 3);
+
+    /// <summary>The time after which no more pages are visited, unless none has reached Redis yet, and the time if none has.</summary>
+    private static readonly (TimeSpan Normal, TimeSpan Max) CrawlTime = (TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20));
+
+    /// <summary>The time after which no more requests are measured. It applies separately to listed and discovered requests.</summary>
+    private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(10);
+
+    private readonly TrafficMeter _meter = new(session);
+
+    public List<Measurement> Measurements { get; } = [];
+
+    /// <summary>Gets the requests to add to the drill.</summary>
+    public List<(DrilledApp App, SingleRequest Traffic)> Added { get; } = [];
+
+    public Dictionary<DrilledApp, Crawler> Crawlers { get; } = [];
+
+    /// <summary>Gets the discovered requests and their variants. Unlike the user's own requests, they can be saved.</summary>
+    public List<(Site Site, DrillRequest Request)> Discovered { get; } = [];
+
+    /// <summary>Gets the visits that coincided with Redis traffic, but aren't repeated.</summary>
+    public List<Visit> Omitted { get; } = [];
+
+    /// <summary>Gets the time that the slowest site needed before it responded.</summary>
+    public TimeSpan StartDelay { get; private set; }
+
+    private TimeProvider Time => session.Clock.Time;
+
+    /// <summary>Runs the survey.</summary>
+    /// <param name="discovers">Whether to look for requests.</param>
+    /// <param name="varies">Whether to add variants that miss a cache to the listed requests too.</param>
+    /// <param name="cancellationToken">A token to cancel the survey.</param>
+    public async Task RunAsync(bool discovers, bool varies, CancellationToken cancellationToken)
+    {
+        foreach (var app in session.Candidates.Where(app => discovers && app is { Origin: not null, IsRunning: true }))
+        {
+            var urls = app.Instances.Values.SelectMany(instance => instance.Urls, (_, url) => url.Url);
+            Crawlers[app] = new(new(app.Name, app.Origin!) { Urls = [.. urls], IsReady = app.Health is not null || !app.UsesRedis }, Time);
+        }
+
+        var start = Time.GetTimestamp();
+        await Task.WhenAll(Crawlers.Values.Select(crawler => crawler.WaitAsync(cancellationToken))).ConfigureAwait(false);
+        StartDelay = Time.GetElapsedTime(start);
+        await Task.WhenAll(Crawlers.Values.Select(crawler => crawler.StartAsync(cancellationToken))).ConfigureAwait(false);
+        await _meter.SampleBackgroundAsync(cancellationToken).ConfigureAwait(false);
+        await LimitAsync(limit => MeasureListedAsync(varies, limit), cancellationToken).ConfigureAwait(false);
+        var sightings = await CrawlAsync(cancellationToken).ConfigureAwait(false);
+        await LimitAsync(limit => MeasureDiscoveredAsync(sightings, limit), cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task LimitAsync(Func<CancellationToken, Task> measure, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(MeasureTime);
+        await measure(limit.Token).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private async Task MeasureListedAsync(bool varies, CancellationToken limit)
+    {
+        List<(DrilledApp App, SingleRequest Traffic)> cached = [];
+        foreach (var (app, loop) in session.Apps.SelectMany(app => app.Requests, (app, loop) => (app, loop)))
+        {
+            Measurements.AddRange(await _meter.MeasureAsync(app, loop, [], limit).ConfigureAwait(false));
+            if (varies && loop.Traffic is SingleRequest { Request.Method: "GET" } single && !Targets.IsAction(single.Request.Target)
+                && Measurements[^1].Reach.Kind is ReachKind.None or ReachKind.Once or ReachKind.Reads)
+            {
+                cached.Add((app, single));
+            }
+        }
+
+        bool Writes(DrilledApp app) => Measurements.Exists(one => one.Reach.App == app.Name && one.Reach.Kind == ReachKind.Writes);
+        foreach (var (app, single) in cached.FindAll(one => !Writes(one.App)).Take(MaxKept.Total))
+        {
+            await VaryAsync(app, single, route: null, limit).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Visits the sites in turn, and returns the successful visits that coincided with Redis traffic.</summary>
+    private async Task<List<Sighting>> CrawlAsync(CancellationToken cancellationToken)
+    {
+        List<Sighting> sightings = [];
+        var start = Time.GetTimestamp();
+        while (Time.GetElapsedTime(start) < (sightings.Exists(one => one.Commands.Length > 0) ? CrawlTime.Normal : CrawlTime.Max)
+            && Crawlers.Where(one => !one.Value.IsDone).OrderBy(one => one.Value.Visits.Count).FirstOrDefault() is ({ } app, { } crawler))
+        {
+            var (visit, usage) = await _meter.ObserveAsync(app, () => crawler.VisitNextAsync(cancellationToken)).ConfigureAwait(false);
+            if (visit is { IsSuccess: true } && usage.Commands.Count > 0)
+            {
+                sightings.Add(new(app, visit, [.. usage.Commands.Keys.Except(_meter.Background)]));
+            }
+        }
+
+        return sightings;
+    }
+
+    private async Task MeasureDiscoveredAsync(List<Sighting> sightings, CancellationToken limit)
+    {
+        // Each different use of Redis comes before a second example of any.
+        var ordered = sightings.OrderBy(one => one.Commands.Length == 0).DistinctBy(one => (one.App, Targets.GetShape(one.Visit.Target)))
+            .Where(one => !one.App.Labels.Contains(one.Visit.Request.Label))
+            .GroupBy(one => (one.App, string.Join(' ', one.Commands.Select(command => $"{command}").Order(StringComparer.Ordinal))))
+            .SelectMany(alike => alike.Index()).OrderBy(one => (one.Item.Commands.Length == 0, one.Index));
+        List<(DrilledApp App, Visit Visit, SingleRequest Traffic, ReachKind Kind)> kept = [];
+        foreach (var (index, (app, visit, commands)) in ordered)
+        {
+            if (kept.Count >= MaxKept.Total || (commands.Length > 0 ? index >= MaxKept.Alike : limit.IsCancellationRequested))
+            {
+                Omitted.Add(visit);
+                continue;
+            }
+
+            var traffic = new SingleRequest(visit.Request.Label, visit.Request, visit.Site.Origin, visit.Site.Visitor, Time);
+            var measured = (await _meter.MeasureAsync(app, new(traffic), commands, limit).ConfigureAwait(false))[0];
+            if (measured.Reach is { Kind: ReachKind.Unmeasured or >= ReachKind.Once, Signals.Count: > 0 })
+            {
+                kept.Add((app, visit, traffic, measured.Reach.Kind));
+                Added.Add((app, traffic));
+                Discovered.Add((visit.Site, visit.Request));
+            }
+
+            Measurements.AddRange(measured.Reach.Signals.Count > 0 ? [measured] : []);
+        }
+
+        foreach (var (app, visit, traffic, _) in kept.Where(one => one.Kind != ReachKind.Writes))
+        {
+            if (await VaryAsync(app, traffic, visit.Route, limit).ConfigureAwait(false) is { } variant)
+            {
+                Discovered.Add((visit.Site, variant));
+            }
+        }
+    }
+
+    /// <summary>Adds and returns the first variant of a request that writes each time. Returns null if there is none.</summary>
+    private async Task<DrillRequest?> VaryAsync(DrilledApp app, SingleRequest original, string? route, CancellationToken limit)
+    {
+        foreach (var (kind, request) in UniqueRequests.Create(original.Request, route))
+        {
+            var variant = original.With($"{original.Labels[0]} ({kind})", request);
+            if (await _meter.MeasureAsync(app, new(variant), [], limit).ConfigureAwait(false)
+                is [{ Reach.Kind: ReachKind.Writes } measured])
+            {
+                Measurements.Add(measured);
+                Added.Add((app, variant));
+                return request;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Holds a visit, and the commands that coincided with it and aren't background traffic.</summary>
+    private sealed record Sighting(DrilledApp App, Visit Visit, (string App, Signal Signal)[] Commands);
+}

@@ -1,0 +1,146 @@
+using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Judging;
+
+/// <summary>Decides from the baseline whether a drill can reach a verdict, and says how to cover what's missing.</summary>
+internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, DrillOptions options, IReadOnlyList<DrillScenario> scenarios)
+{
+    private const int MaxPatterns = 6;
+
+    public bool WatchesRedis => Apps.Any(app => judge.GetBaseline(app).WatchesRedis);
+
+    /// <summary>Gets a value indicating whether the drill has requests, and all of them fail or need a login.</summary>
+    public bool HasOnlyFailures => Apps.Any(app => app.Requests.Count > 0) && !Apps.Any(app => judge.GetBaseline(app).Requests.Keys
+        .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
+
+    /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
+    public string? Obstacle => !WatchesRedis ? "there was nothing to watch"
+        : options.HasBudget && Apps.All(app => app.Requests.Count == 0) ? "it has a budget, but no request to measure"
+        : !options.IsStandalone ? null
+        : HasOnlyFailures ? "none of its requests succeeds"
+        : IsHidden ? "the apps only hold subscriptions, and no request reaches Redis regularly"
+        : WriteScenarios.Length == scenarios.Count
+            && Apps.All(app => Obstacles.FindGap(judge, app, ScenarioTraits.AffectsOnlyWrites, options) is not null)
+            ? "its scenarios affect only writes, and no app writes regularly"
+        : null;
+
+    /// <summary>Matches the keys of sessions, locks, and the like, and the tags of HybridCache and FusionCache.</summary>
+    [GeneratedRegex(
+        @"sess|\block|token|ticket|auth|limit|cart|basket|DataProtection|__MSFT_HCT|__fc:",
+        RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
+    private static partial Regex NotCached { get; }
+
+    /// <summary>Matches the parts of a pattern that a shell would change, or that would separate the items of a list.</summary>
+    [GeneratedRegex(@"(^[/-]|[^\w:/.#-])+", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex Untypable { get; }
+
+    private IReadOnlyList<AppTimeline> Apps => judge.Timeline.Apps;
+
+    private DrillScenario[] WriteScenarios => [.. scenarios.Where(one => one.Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites))];
+
+    /// <summary>Gets a value indicating whether a login or a memory tier hides all use of Redis except for a backplane.</summary>
+    private bool IsHidden => options.Discover != false && Apps.All(app => !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsWork))
+        && (facts.Has(ReachKind.NeedsLogin) || Apps.Any(HasHidingCache));
+
+    /// <summary>Returns sentences that describe the gaps, followed by the steps that close them.</summary>
+    public IEnumerable<string> Describe()
+    {
+        string[] gaps = [.. Apps.Where(app => app.UsesRedis).Select(DescribeGap).OfType<string>()];
+        var isShort = gaps.Length > 0 || Obstacle is not null || !facts.Requests.Any(one => one.Kind >= ReachKind.Reads);
+        return gaps.Concat(GetSteps(isShort).Select((step, index) =>
+            $"{(Obstacle is null ? "To cover more" : index == 0 ? "Next step" : "Also")}: {step}"));
+    }
+
+    private string? DescribeGap(AppTimeline app)
+    {
+        var baseline = judge.GetBaseline(app);
+        var consequence = (options.IsStandalone && baseline.FailingRequests.Count == 0) || Obstacle is not null
+            ? null
+            : " Those results are inconclusive.";
+        return !baseline.IsRunning ? $"{app.Name} isn't running. Check its console log."
+            : !baseline.WatchesRedis ? $"{app.Name} is idle, so no scenario covers it.{consequence}"
+            : WriteScenarios.Length > 0 && Obstacles.FindGap(judge, app, ScenarioTraits.AffectsOnlyWrites, options) is not null
+                ? $"{app.Name} doesn't write regularly, so it isn't covered in {string.Join(" or ", WriteScenarios.AsEnumerable())}."
+                    + consequence
+            : null;
+    }
+
+    private IEnumerable<string> GetSteps(bool isShort)
+    {
+        var file = facts.SavedPath is null ? "an .http file" : "a copy of the saved file";
+        foreach (var app in Apps.Where(app => judge.GetBaseline(app).FailingRequests.Count > 0))
+        {
+            yield return $"Correct or remove the requests to {app.Name} that fail without a fault, or check its console log.";
+        }
+
+        if (GetCacheStep() is { } step)
+        {
+            yield return step;
+        }
+
+        if (facts.Has(ReachKind.NeedsLogin))
+        {
+            yield return $"In {file}, put the request that signs in before those that need a login, and pass it with --requests. "
+                + "For a login form, get its page, and then put '# @form' before the POST.";
+        }
+
+        if (isShort && facts is { Writes: > 0, SavedPath: not null })
+        {
+            yield return $"In {file}, uncomment a form or write operation that uses Redis, and pass it with --requests.";
+        }
+        else if (isShort && facts.HasSites)
+        {
+            var example = Apps.FirstOrDefault(app => app.Requests.Count > 0) ?? Apps[0];
+            yield return $"List a request that writes to Redis, as in --requests \"{example.Name}:POST /orders\""
+                + (facts.HasDiscovered ? ". For Blazor or gRPC, set DrillOptions.Traffic." : ", or add --discover to look for requests.");
+        }
+
+        if (IsHidden && WatchesRedis && Obstacle is not null)
+        {
+            yield return "To drill only the subscriptions, add --discover false.";
+        }
+
+        if (Apps.Any(app => app.UsesRedis && app.Requests.Count == 0 && !judge.GetBaseline(app).WatchesRedis))
+        {
+            yield return "For scheduled work, set a baseline of more than twice its interval, as in --baseline 2m.";
+        }
+    }
+
+    /// <summary>Determines whether an app has a memory tier that keeps requests from reaching Redis.</summary>
+    private bool HasHidingCache(AppTimeline app) => !options.DisableLocalCache && facts.LocalCaches.GetValueOrDefault(app.Name) is not null
+        && (!judge.GetBaseline(app).Work.Keys.Any(signal => signal.Kind == SignalKind.Read) || GetCacheKeys(app).Any());
+
+    private string? GetCacheStep()
+    {
+        var hiding = Apps.FirstOrDefault(HasHidingCache);
+        string[] keys =
+        [
+            .. Apps.Where(_ => facts.IsCopy).SelectMany(GetCacheKeys).Select(pattern => Untypable.Replace(pattern, "*"))
+                .Except(options.DeleteKeys).Take(MaxPatterns),
+        ];
+        var deletion = keys.Length == 0 ? null : $" --delete-keys \"{string.Join(',', options.DeleteKeys.Concat(keys))}\"";
+        var caution = keys.Length == 0 ? null : " if those keys are only a cache. They're deleted from the drill's copy of the data";
+        return hiding is not null && (keys.Length > 0 || !facts.Has(ReachKind.NeedsLogin))
+                ? $"{facts.LocalCaches[hiding.Name]} answers from the memory of {hiding.Name}. Add --no-local-cache{deletion}{caution}."
+            : keys.Length > 0 ? $"To cause cache misses, add{deletion}{caution}."
+            : null;
+    }
+
+    /// <summary>Returns the patterns of the keys that requests find or fill, but don't write regularly.</summary>
+    private IEnumerable<string> GetCacheKeys(AppTimeline app)
+    {
+        // A listed request has already filled a memory tier when it's measured, so its first read can't be attributed.
+        var hasLocalCache = facts.LocalCaches.GetValueOrDefault(app.Name) is not null;
+        var used = facts.Requests.Where(one => one.Kind >= (hasLocalCache ? ReachKind.Once : ReachKind.Reads))
+            .SelectMany(one => one.Signals).Where(one => one.App == app.Name).Select(one => one.Signal)
+            .Concat(hasLocalCache && facts.Has(ReachKind.None) ? app.Signals : []);
+        return
+            from read in used
+            where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !NotCached.IsMatch(read.Pattern!)
+            let kinds = app.Signals.Where(signal => signal.Pattern == read.Pattern).Select(signal => signal.Kind)
+            where !kinds.Contains(SignalKind.Result) && (kinds.Contains(SignalKind.Write) || !kinds.Contains(SignalKind.Miss))
+            where !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsStored && signal.Pattern == read.Pattern)
+            select read.Pattern!;
+    }
+}

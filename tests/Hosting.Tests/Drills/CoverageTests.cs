@@ -1,0 +1,78 @@
+using RedisTopologies;
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Timeline;
+using TestServers;
+
+namespace Hosting.Tests.Drills;
+
+public sealed class CoverageTests
+{
+    private static readonly Behavior Reader = new() { Writes = 0 };
+
+    [Theory]
+    [InlineData(false, DrillOutcome.Inconclusive)]
+    [InlineData(true, DrillOutcome.Passed)]
+    public void An_app_that_only_reads_withholds_the_verdict_unless_the_drill_is_standalone(bool isStandalone, DrillOutcome expected)
+    {
+        var drill = new SimulatedDrill(_ => Reader) { Options = { IsStandalone = isStandalone } };
+
+        var report = drill.Trial(_ => Reader).Trial(DrillScenario.FullMemory, _ => Reader).Report;
+
+        Assert.Equal((expected, DrillOutcome.Inconclusive, true), (report.Outcome, drill.Result.Outcome, drill.Result.IsUncovered));
+        Assert.Equal(isStandalone, report.Summary.Contains("passed 1 scenario. Not covered: 1 of 2"));
+    }
+
+    [Fact]
+    public void A_gap_hides_neither_a_finding_nor_a_broken_request()
+    {
+        var failing = Reader with { Status = "500" };
+        var broken = Create(failing).Trial(_ => failing).Trial(DrillScenario.FullMemory, _ => failing);
+
+        Assert.Equal(DrillOutcome.Inconclusive, broken.Report.Outcome);
+        Assert.Equal(DrillOutcome.Inconclusive, Create(Reader).Trial(DrillScenario.FullMemory, _ => Reader).Report.Outcome);
+        Assert.Equal(DrillOutcome.Failed, Create(Reader).Trial(DrillScenario.FullMemory, _ => failing).Report.Outcome);
+    }
+
+    [Fact]
+    public void A_drill_that_cannot_reach_a_verdict_stops_with_the_next_step()
+    {
+        static string Advise(Behavior app, CoverageFacts facts, DrillScenario scenario) =>
+            Create(app) is var drill && new CoverageAdvice(drill.Judge, facts, drill.Options, [scenario]) is var advice
+                ? $"{advice.Obstacle}|{string.Join(' ', advice.Describe())}"
+                : string.Empty;
+        var subscriber = Reader with { Reads = 0 };
+        var read = new RequestReach("api", "GET /", ReachKind.Reads) { Signals = [("api", Behavior.Read)] };
+        var cached = new CoverageFacts { IsCopy = true, Requests = [read] };
+        var hybrid = cached with { Requests = [read with { Kind = ReachKind.Once }], LocalCaches = new() { ["api"] = "HybridCache" } };
+        var login = new CoverageFacts { Requests = [new("api", "GET /", ReachKind.NeedsLogin)] };
+
+        Assert.Equal("|", Advise(new(), cached, DrillScenario.FullMemory));
+        Assert.StartsWith("|", Advise(subscriber, new(), DrillScenario.Outage));
+        Message.Names(
+            Advise(subscriber with { Subscriptions = 0 }, new() { HasSites = true }, DrillScenario.Outage), "nothing", "--discover");
+        Message.Names(Advise(Reader, cached, DrillScenario.FullMemory), "only writes", "Next step", "--delete-keys \"order:*\"");
+        Message.Names(Advise(subscriber, hybrid, DrillScenario.Outage), "subscriptions", "--no-local-cache --delete-keys \"order:*\"");
+        Message.Names(Advise(new() { Status = "302" }, login, DrillScenario.Outage), "none of its requests", "signs in");
+        Assert.DoesNotContain("--delete-keys", Advise(Reader, cached with { IsCopy = false }, DrillScenario.FullMemory));
+    }
+
+    [Theory]
+    [InlineData("1 1 1", "0 0 0", false, "Writes")]
+    [InlineData("0 0 0", "1 1 1", false, "Writes")]
+    [InlineData("1 0 0", "0 0 0", false, "Once")]
+    [InlineData("3 2 3", "2 3 2", true, "None")]
+    [InlineData("4 4 5", "2 3 2", true, "Writes")]
+    public void Background_traffic_is_not_attributed_to_a_request(string busy, string idle, bool isBackground, string expected)
+    {
+        static Dictionary<(string, Signal), long> Count(string text) =>
+            text == "0" ? [] : new() { [("api", Behavior.Write)] = text[0] - '0' };
+        var rounds = busy.Split(' ')
+            .Zip(idle.Split(' '), (during, after) => new RequestRound(new(0, 0, "200"), Count(during), Count(after)));
+
+        var reach = Attribution.Classify(new("api", "GET /", default), [.. rounds], Count(isBackground ? "1" : "0").Keys.ToHashSet());
+
+        Assert.Equal(expected, $"{reach.Kind}");
+    }
+
+    private static SimulatedDrill Create(Behavior app) => new(_ => app) { Options = { IsStandalone = true } };
+}

@@ -1,0 +1,32 @@
+using RedisTopologies;
+using TestServers;
+
+namespace Hosting.Tests.Drills;
+
+public sealed class DrillDiscoveryTests
+{
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_seeder_finishes_and_the_requests_of_a_front_end_are_found_and_saved()
+    {
+        await using var application = await DrilledApplication.StartAsync(cache =>
+        {
+            var api = cache.AsProcess().AddOrders("api").WithHttpHealthCheck("/quiet");
+            cache.ApplicationBuilder.AddProject<Projects.Orders>("web").WithHttpEndpoint().WithHttpHealthCheck("/")
+                .WithEnvironment("BACKEND", api.GetEndpoint("http"));
+            cache.ApplicationBuilder.AddProject<Projects.Orders>("seeder").WithArgs("seeder").WithReference(cache).WaitFor(api);
+        });
+
+        var report = await application.DrillAsync([DrillScenario.FullMemory]);
+
+        report.AssertPassed();
+        Assert.Equal([("api", false), ("web", true)], report.Results.Select(result => (result.Resource, result.Impact!.IsAffected)));
+        Assert.Contains("web, writes to Redis through api: GET /prices (unique query)", report.Coverage);
+        Assert.Contains("web, needs a login: GET /account", report.Coverage);
+        Assert.Equal("24", (await application.Cache.Nodes[0].AskAsync("GET", "orders:rows")).AsString());
+
+        var saved = Assert.Single(Directory.GetFiles(application.Reports.Path, "*.http"));
+        var replay = await application.ExecuteAsync("scenarios=no-fault", $"requests={saved}");
+        Message.Names(replay.Data?.Value ?? replay.Message, "web, writes to Redis through api: GET /prices (2)");
+    }
+}
