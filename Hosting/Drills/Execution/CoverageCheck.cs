@@ -1,5 +1,4 @@
 using System.Globalization;
-using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Discovery;
 using RedisTopologies.Hosting.Drills.Judging;
