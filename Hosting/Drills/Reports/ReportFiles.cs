@@ -7,7 +7,7 @@ using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Hosting.Drills.Reports;
 
-/// <summary>Saves a report as a JSON file and as a self-contained HTML file, which the live page's own script draws.</summary>
+/// <summary>Saves a report as JSON, JUnit XML, Markdown, and a self-contained HTML file, which the live page's own script draws.</summary>
 internal static class ReportFiles
 {
     /// <summary>The JSON conventions. The default encoder escapes angle brackets, so no text can end the enclosing element.</summary>
@@ -20,6 +20,11 @@ internal static class ReportFiles
 
     private static readonly ReportPage Page =
         new(["base.css", "drill.css"], ["dom.js", "drill-chart.js", "drill-view.js", "drill-report.js"]);
+
+    private static readonly string[] Extensions = ["html", "md", "junit.xml", "json"];
+
+    /// <summary>Returns the paths of a saved report in each format.</summary>
+    public static IEnumerable<string> GetPaths(string htmlPath) => Extensions.Select(one => Path.ChangeExtension(htmlPath, one));
 
     /// <summary>Saves the files and the timeline, and returns the report with their path or with a warning.</summary>
     public static DrillReport Save(DrillReport report, DrillTimeline timeline, string? directory, DateTimeOffset now)
@@ -35,6 +40,8 @@ internal static class ReportFiles
                 <noscript><pre>{WebUtility.HtmlEncode(report.ToString())}</pre></noscript>
                 <script id="report" type="application/json">{json}</script>
                 """));
+            File.WriteAllText($"{path}.md", ReportMarkdown.Write(report));
+            File.WriteAllText($"{path}.junit.xml", ReportJUnit.Write(report));
             using var file = File.Create($"{path}.timeline.json.gz");
             timeline.Save(file);
             return report with { Path = $"{path}.html" };
