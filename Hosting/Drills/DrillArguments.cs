@@ -95,7 +95,7 @@ internal sealed record DrillArguments(
         var parts => [new(parts[0], Scenario: null, Cause: null)],
     };
 
-    private static void Apply(string name, string? text, string expected, Action<string> set)
+    internal static void Apply(string name, string? text, string expected, Action<string> set)
     {
         try
         {
@@ -113,7 +113,7 @@ internal sealed record DrillArguments(
     private static double ParseShare(string text) =>
         text is "0" ? 0 : text is [.. var number, '%'] ? ParseNumber(number) / 100 : throw new FormatException();
 
-    private static TimeSpan ParseTime(string text) => text switch
+    internal static TimeSpan ParseTime(string text) => text switch
     {
         [.. var number, 'm', 's'] => TimeSpan.FromMilliseconds(ParseNumber(number)),
         [.. var number, 's'] => TimeSpan.FromSeconds(ParseNumber(number)),

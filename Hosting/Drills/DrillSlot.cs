@@ -22,6 +22,9 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
 
     public RunningTopology Topology => topology;
 
+    /// <summary>Gets the apps that the running or last drill began with.</summary>
+    public IReadOnlyList<DrilledApp> Apps { get; private set; } = [];
+
     public bool IsRunning => _running is not null;
 
     /// <summary>Gets the report of the running or last drill, or null if there has been none.</summary>
@@ -64,6 +67,7 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
         var lease = topology.Services.Leases.Acquire(
             Operation.Drill, [topology.Name, .. apps.Where(app => app is { Resource: not null, IsJudged: true }).Select(app => app.Name)]);
         (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);
+        Apps = [.. apps];
         return Task.Run(RunAsync, CancellationToken.None);
 
         async Task<DrillReport> RunAsync()
