@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Drills.CommandLine;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
@@ -24,6 +25,8 @@ internal static class TopologyRegistration
     public static IResourceBuilder<T> Add<T>(IDistributedApplicationBuilder builder, T topology)
         where T : RedisTopologyResource
     {
+        CommandRegistration.AddIfRequested(builder);
+
         // Aspire runs subscribers in the order in which they're added. In run mode, TopologyPreparation follows this one.
         builder.Services.TryAddEventingSubscriber<HandleCompletion>();
         var resource = builder.ExecutionContext.IsPublishMode

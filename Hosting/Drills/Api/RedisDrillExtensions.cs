@@ -1,5 +1,6 @@
 using RedisTopologies;
 using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Drills.CommandLine;
 
 namespace Aspire.Hosting;
 
@@ -28,6 +29,7 @@ public static class RedisDrillExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
+        CommandRegistration.AddIfRequested(builder.ApplicationBuilder);
         return builder.ApplicationBuilder.ExecutionContext.IsRunMode ? builder.WithAnnotation(new DrillAnnotation(configure)) : builder;
     }
 }

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.CommandLine;
 using RedisTopologies.Hosting.Handles;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Runtime;
@@ -34,6 +35,7 @@ public static partial class RedisTopologyBuilderExtensions
     public static IResourceBuilder<RedisResource> WithFaultInjection(this IResourceBuilder<RedisResource> builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        CommandRegistration.AddIfRequested(builder.ApplicationBuilder);
         if (RedisHandle.GetTopology(builder.Resource) is not null)
         {
             builder.AsTopology().WithFaultInjection();

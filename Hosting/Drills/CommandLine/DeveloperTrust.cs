@@ -1,0 +1,65 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Http;
+
+namespace RedisTopologies.Hosting.Drills.CommandLine;
+
+/// <summary>Lets health checks and projects accept the user's own developer certificate, which a CI machine doesn't trust.</summary>
+internal static class DeveloperTrust
+{
+    /// <summary>The extension that identifies an ASP.NET Core developer certificate.</summary>
+    private const string DeveloperOid = "1.3.6.1.4.1.311.84.1.1";
+
+    public static void Add(IDistributedApplicationBuilder builder)
+    {
+        AddToHealthChecks(builder);
+        builder.Eventing.Subscribe<BeforeStartEvent>((start, _) =>
+        {
+#pragma warning disable ASPIRECERTIFICATES001 // Only this service says whether Aspire has found a trusted certificate.
+            var aspire = start.Services.GetRequiredService<IDeveloperCertificateService>();
+#pragma warning restore ASPIRECERTIFICATES001
+
+            // On other systems, .NET trusts only the certificate store.
+            if (OperatingSystem.IsLinux() && aspire is { TrustCertificate: true, Certificates: [] })
+            {
+                AddToProjects(builder);
+            }
+
+            return Task.CompletedTask;
+        });
+    }
+
+    private static void AddToProjects(IDistributedApplicationBuilder builder)
+    {
+        var authorities = new CertificateAuthorityCollection("drill-developer-certificates");
+        authorities.Certificates.AddRange(FindCertificates());
+        foreach (var project in builder.Resources.OfType<ProjectResource>())
+        {
+            builder.CreateResourceBuilder(project).WithCertificateAuthorityCollection(builder.CreateResourceBuilder(authorities));
+        }
+    }
+
+    private static void AddToHealthChecks(IDistributedApplicationBuilder builder) =>
+        builder.Services.PostConfigureAll<HttpClientFactoryOptions>(options => options.HttpMessageHandlerBuilderActions.Add(client =>
+        {
+            if (client.PrimaryHandler is SocketsHttpHandler sockets)
+            {
+                sockets.SslOptions.RemoteCertificateValidationCallback ??= IsTrusted;
+            }
+            else if (client.PrimaryHandler is HttpClientHandler handler)
+            {
+                handler.ServerCertificateCustomValidationCallback ??= IsTrusted;
+            }
+        }));
+
+    private static bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors
+            && FindCertificates().Any(own => own.RawDataMemory.Span.SequenceEqual(certificate?.GetRawCertData())));
+
+    private static X509Certificate2[] FindCertificates()
+    {
+        using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
+        return [.. store.Certificates.Where(one => one.Extensions[DeveloperOid] is not null)];
+    }
+}

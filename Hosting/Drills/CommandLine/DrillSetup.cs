@@ -1,0 +1,125 @@
+using RedisTopologies.Hosting.Drills.Requests;
+
+namespace RedisTopologies.Hosting.Drills.CommandLine;
+
+/// <summary>Resolves the names and paths on the command line, so that a mistake is reported before anything starts.</summary>
+internal sealed class DrillSetup
+{
+    private readonly string _appHostDirectory;
+    private readonly string _userDirectory;
+
+    /// <summary>Initializes a new instance, and validates the arguments.</summary>
+    /// <exception cref="DistributedApplicationException">An argument names something that doesn't exist or can't be drilled.</exception>
+    public DrillSetup(DrillCommandLine line, IReadOnlyList<DrillSlot> slots, string appHostDirectory)
+    {
+        (Line, Slot, _appHostDirectory) = (line, FindSlot(line.Resource, slots), appHostDirectory);
+
+        // 'dotnet run' changes to the AppHost's directory, but a POSIX shell leaves its own in PWD.
+        _userDirectory = Path.GetRelativePath(appHostDirectory, Environment.CurrentDirectory) == "."
+            && Environment.GetEnvironmentVariable("PWD") is { } shell && Path.IsPathFullyQualified(shell) && Directory.Exists(shell)
+                ? shell
+                : Environment.CurrentDirectory;
+        var options = new DrillOptions();
+        Configure(options);
+        Targets = [.. options.Requests.Select(one => one.Resource).OfType<string>().Select(FindResource)];
+        Validate(options);
+    }
+
+    public DrillCommandLine Line { get; }
+
+    public DrillSlot Slot { get; }
+
+    /// <summary>Gets the resources that the listed requests name.</summary>
+    public IReadOnlyList<IResource> Targets { get; }
+
+    private IEnumerable<IResource> Resources => Slot.Topology.Services.Model.Resources;
+
+    /// <summary>Applies the command line to the options that the AppHost has set.</summary>
+    public void Configure(DrillOptions options)
+    {
+        var first = options.Requests.Count;
+        Line.Arguments.ApplyTo(options);
+        options.IsStandalone = true;
+        options.ReportDirectory = Line.ReportDirectory is { } path ? Path.GetFullPath(path, _userDirectory) : options.ReportDirectory;
+        for (var index = first; index < options.Requests.Count; index++)
+        {
+            options.Requests[index] = Locate(options.Requests[index]);
+        }
+    }
+
+    private static DrillSlot FindSlot(string? name, IReadOnlyList<DrillSlot> slots)
+    {
+        var candidates = slots.Where(slot => slot.Topology.Resource.Settings.FaultInjection).ToList();
+        var names = string.Join(", ", candidates.Select(slot => slot.Topology.Name));
+        return candidates.FindAll(slot => name?.Equals(slot.Topology.Name, StringComparison.OrdinalIgnoreCase) ?? true) is [var only]
+            ? only
+            : throw new DistributedApplicationException(
+                candidates.Count == 0 ? "No Redis resource has fault injection. Call WithFaultInjection() on the one to drill."
+                : name is null ? $"Specify one of these resources after --drill: {names}."
+                : $"'{name}' isn't a Redis resource with fault injection. Call WithFaultInjection() on it, or specify one of: {names}.");
+    }
+
+    private static IEnumerable<string> GetAncestors(string? directory) =>
+        directory is null ? [] : GetAncestors(Path.GetDirectoryName(directory)).Prepend(directory);
+
+    private static void EnsureWritable(string directory)
+    {
+        try
+        {
+            var probe = Path.Combine(Directory.CreateDirectory(directory).FullName, Path.GetRandomFileName());
+            File.Create(probe, bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new DistributedApplicationException(
+                $"Reports can't be saved in {directory}. Specify another --{OptionNames.ReportDirectory}. {failure.Message}", failure);
+        }
+    }
+
+    private void Validate(DrillOptions options)
+    {
+        var plan = Slot.Topology.Plan;
+        if ((plan.Decision.Error is null ? plan.Faults.UnavailableReason : $"{plan.Name} can't run: {plan.Decision.Reason}") is { } reason)
+        {
+            throw new DistributedApplicationException(reason);
+        }
+
+        if (options.Scenarios.All(one => one.Definition.GetSkipReason(plan) is not null))
+        {
+            var reasons = options.Scenarios.Select(one => $"{one.Name}: {one.Definition.GetSkipReason(plan)}");
+            throw new DistributedApplicationException($"No selected scenario applies to {plan.Name}. {string.Join(' ', reasons)}");
+        }
+
+        foreach (var accepted in options.Accepted.Where(one => one.Resource != Apps.DrilledApp.CallbackName))
+        {
+            _ = FindResource(accepted.Resource);
+        }
+
+        if (options.ReportDirectory is { } directory)
+        {
+            EnsureWritable(directory);
+        }
+    }
+
+    private IResource FindResource(string name) =>
+        Resources.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            ?? throw new DistributedApplicationException($"There is no resource named '{name}'. The apps are: "
+                + $"{string.Join(", ", Resources.Where(ResourceStates.IsAutomaticApp).Select(one => one.Name))}.");
+
+    /// <summary>Makes the path of a file absolute. If the shell's directory is unknown, it's probably above the AppHost's.</summary>
+    private RequestSource Locate(RequestSource source)
+    {
+        if (source.File is not { } file)
+        {
+            return source;
+        }
+
+        var projects = (source.Resource is null ? Resources.Where(ResourceStates.IsAutomaticApp) : [FindResource(source.Resource)])
+            .Select(one => one is ProjectResource project
+                ? Path.GetDirectoryName(project.GetProjectMetadata().ProjectPath)
+                : (one as ExecutableResource)?.WorkingDirectory);
+        string[] paths = [.. projects.OfType<string>().Prepend(_userDirectory).Concat(GetAncestors(_appHostDirectory))
+            .Select(directory => Path.GetFullPath(Path.Combine(directory, file)))];
+        return source with { File = Array.Find(paths, File.Exists) ?? throw new DistributedApplicationException($"{paths[0]} doesn't exist.") };
+    }
+}
