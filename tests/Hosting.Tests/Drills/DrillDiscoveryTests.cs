@@ -29,4 +29,22 @@ public sealed class DrillDiscoveryTests
         var replay = await application.ExecuteAsync("scenarios=no-fault", $"requests={saved}");
         Message.Names(replay.Data?.Value ?? replay.Message, "web, writes to Redis through api: GET /prices (2)");
     }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Following_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()
+    {
+        await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder
+            .AddProject<Projects.Catalog>("api").WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
+        await application.Cache.Nodes[0].AskAsync("HSET", "product:1", "owner", "user");
+
+        var hidden = await application.ExecuteAsync("discover=true");
+        var exposed = await application.ExecuteAsync(
+            "discover=true", "no-local-cache=true", "delete-keys=product:*", "scenarios=full-memory");
+
+        Message.Names($"{hidden.Message} {hidden.Data?.Value}", "inconclusive", "--no-local-cache --delete-keys \"product:*\"");
+        Assert.True(exposed.Success, exposed.Data?.Value);
+        Message.Names(exposed.Data!.Value, "writes to Redis: GET /products/1", "is disabled", "are deleted from the copy");
+        Assert.Equal("user", (await application.Cache.Nodes[0].AskAsync("HGET", "product:1", "owner")).AsString());
+    }
 }
