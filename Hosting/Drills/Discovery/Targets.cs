@@ -8,7 +8,10 @@ internal static partial class Targets
     /// <summary>The variable that takes the place of a value that may be secret.</summary>
     public const string Hidden = "{{value}}";
 
-    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+
+    /// <summary>The timeout of a match, in milliseconds. No pattern backtracks far, so only a stalled machine reaches it.</summary>
+    private const int Timeout = 30_000;
 
     /// <summary>The length from which text that isn't made of words or numbers may be a token.</summary>
     private const int MinTokenLength = 12;
@@ -18,35 +21,40 @@ internal static partial class Targets
 
     [GeneratedRegex(
         @"\b((log|sign) ?(me )?(out|off)|end ?session|abmelden|d[eé]connexion|cerrar sesi[oó]n|sair\b|uitloggen)|logout|signout",
-        Options | RegexOptions.IgnoreCase)]
+        Options | RegexOptions.IgnoreCase,
+        Timeout)]
     private static partial Regex SignOut { get; }
 
     /// <summary>Matches verbs that are a reason not to follow a link, even at the start of a longer word.</summary>
     [GeneratedRegex(
         @"\b(delete|remove|destroy|reset|clear|flush|purge|evict|invalidate|truncate|unsubscribe|shut ?down|restart|revoke|checkout)",
-        Options | RegexOptions.IgnoreCase)]
+        Options | RegexOptions.IgnoreCase,
+        Timeout)]
     private static partial Regex Destructive { get; }
 
     [GeneratedRegex(
         @"\b(add|create|update|save|set|send|submit|publish|enqueue|trigger|run|start|stop|kill|crash|exit|quit|cancel|drop|wipe|seed"
         + @"|migrate|import|sync|approve|reject|enable|disable|toggle|buy|pay|disconnect)\b",
-        Options | RegexOptions.IgnoreCase)]
+        Options | RegexOptions.IgnoreCase,
+        Timeout)]
     private static partial Regex Verb { get; }
 
-    [GeneratedRegex(@"\p{Lu}+\p{Ll}*|\p{Ll}+", Options)]
+    [GeneratedRegex(@"\p{Lu}+\p{Ll}*|\p{Ll}+", Options, Timeout)]
     private static partial Regex Word { get; }
 
     [GeneratedRegex(
-        @"\.(css|m?js|map|wasm|png|jpe?g|gif|webp|avif|svg|ico|woff2?|ttf|pdf|zip|gz|mp[34])$", Options | RegexOptions.IgnoreCase)]
+        @"\.(css|m?js|map|wasm|png|jpe?g|gif|webp|avif|svg|ico|woff2?|ttf|pdf|zip|gz|mp[34])$", Options | RegexOptions.IgnoreCase, Timeout)]
     private static partial Regex StaticFile { get; }
 
     [GeneratedRegex(
         @"token|secret|passw|pwd|session|nonce|[cx]srf|invit|verif|confirm|jwt|signature|credential|key$|^(sid|sig|code|otp|auth|ticket)$",
-        Options | RegexOptions.IgnoreCase)]
+        Options | RegexOptions.IgnoreCase,
+        Timeout)]
     private static partial Regex SecretName { get; }
 
     /// <summary>Matches words and short numbers, as in <c>red-shoes-42</c> and <c>WeatherForecast</c>.</summary>
-    [GeneratedRegex(@"^(([A-Za-z][a-z]{0,19}([A-Z][a-z]{1,19}){0,6}\d{0,2}|[A-Z]{1,5}|\d{1,10})([-_.,+]|%20|%2[CF]|$))*$", Options)]
+    [GeneratedRegex(
+        @"^(?>([A-Za-z][a-z]{0,19}([A-Z][a-z]{1,19}){0,6}\d{0,2}|[A-Z]{1,5}|\d{1,10})([-_.,+]|%20|%2[CF]|$))*$", Options, Timeout)]
     private static partial Regex Readable { get; }
 
     /// <summary>Determines whether a target suggests that it signs out or changes something.</summary>
