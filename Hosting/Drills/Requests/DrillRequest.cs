@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Drills.Requests.HttpFiles;
 
 namespace RedisTopologies.Hosting.Drills.Requests;
 
@@ -17,9 +18,20 @@ internal sealed partial record DrillRequest(string Method, string Target)
     /// <summary>The alternatives for an HTTP method in a regular expression.</summary>
     public const string Methods = "GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS";
 
+    public const string FormType = "application/x-www-form-urlencoded";
+
+    /// <summary>The text in the <see cref="Body"/> that stands for the next of the <see cref="Files"/>.</summary>
+    public const string FileMarker = "\0file\0";
+
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
     public string? Body { get; init; }
+
+    /// <summary>Gets the contents of the files in the body, which are sent unchanged.</summary>
+    public IReadOnlyList<byte[]> Files { get; init; } = [];
+
+    /// <summary>Gets the parts that can contain variables.</summary>
+    public IEnumerable<string> Texts => [Target, .. Headers.Select(header => header.Value), Body ?? string.Empty];
 
     /// <summary>Gets the target before its variables were replaced, or null if it has none.</summary>
     public string? Template { get; init; }
@@ -32,6 +44,12 @@ internal sealed partial record DrillRequest(string Method, string Target)
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex MethodAndPath { get; }
 
+    /// <summary>Matches a Windows path, and captures the part after the directory in which Git or MSYS2 is installed.</summary>
+    [GeneratedRegex(
+        @"(^|[;:])[a-z]:[/\\](.*?(git([/\\](current|[\d.]+))?|msys\d*)(?<path>[/\\][^?]*))?",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex RewrittenPath { get; }
+
     /// <summary>Parses text such as <c>/products</c> or <c>POST /orders</c>.</summary>
     /// <exception cref="DistributedApplicationException">The text is something else.</exception>
     public static DrillRequest Parse(string text, string? json = null) => MethodAndPath.Match(text.Trim()) is { Success: true } match
@@ -40,28 +58,61 @@ internal sealed partial record DrillRequest(string Method, string Target)
             Headers = json is null ? [] : [new("Content-Type", "application/json")],
             Body = json,
         }
-        : throw new DistributedApplicationException(
-            $"'{text.Split('?')[0]}' isn't a request. Specify a path, or a method and a path, as in 'POST /orders'.");
+        : throw new DistributedApplicationException($"'{text.Split('?')[0]}' isn't a request. {GetAdvice(text.Trim())}");
+
+    public string? GetHeader(string name) => Headers.FirstOrDefault(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
+
+    public bool HasHeader(string name, string prefix) => GetHeader(name)?.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) == true;
+
+    /// <summary>Returns the request with the values that a function provides for its variables.</summary>
+    public DrillRequest Fill(Func<Placeholder, string?> getValue) => this with
+    {
+        Template = Template ?? Target,
+        Target = Placeholder.Fill(Target, getValue),
+        Headers = [.. Headers.Select(header => KeyValuePair.Create(header.Key, Placeholder.Fill(header.Value, getValue)))],
+        Body = Body is null ? null : Placeholder.Fill(Body, getValue),
+    };
 
     /// <summary>Creates a message, with new values for variables such as <c>{{$guid}}</c>.</summary>
-    public HttpRequestMessage CreateMessage(string origin, TimeProvider time)
+    public HttpRequestMessage CreateMessage(string origin, TimeProvider time) =>
+        Fill(new SystemVariables(time).GetValue).CreateMessage(origin);
+
+    /// <summary>Creates a message without replacing variables.</summary>
+    public HttpRequestMessage CreateMessage(string origin)
     {
-        string Fill(string text) => HttpFile.FillDynamicVariables(text, time.GetUtcNow());
-        var message = new HttpRequestMessage(new HttpMethod(Method), origin + Fill(Target))
+        var body = Body?.Split(FileMarker)
+            .SelectMany((text, index) => Encoding.UTF8.GetBytes(text).Concat(Files.ElementAtOrDefault(index) ?? []));
+
+        // The slash ends the host, so no target can change it.
+        var message = new HttpRequestMessage(new HttpMethod(Method), Target.StartsWith('/') ? origin + Target : $"{origin}/{Target}")
         {
-            Content = Body is null ? null : new ByteArrayContent(Encoding.UTF8.GetBytes(Fill(Body))),
+            Content = body is null ? null : new ByteArrayContent([.. body]),
 
             // With a new connection each time, the requests reach every replica of the resource.
             Headers = { ConnectionClose = true },
         };
-        foreach (var (name, value) in Headers.Where(header => !header.Key.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
+        foreach (var (name, text) in Headers.Where(header => !header.Key.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
         {
-            if (!message.Headers.TryAddWithoutValidation(name, Fill(value)))
+            var value = text.ReplaceLineEndings(" ").Trim();
+            value = name.Equals("Authorization", StringComparison.OrdinalIgnoreCase) ? EncodeBasic(value) : value;
+            if (!message.Headers.TryAddWithoutValidation(name, value))
             {
-                message.Content?.Headers.TryAddWithoutValidation(name, Fill(value));
+                message.Content?.Headers.TryAddWithoutValidation(name, value);
             }
         }
 
         return message;
     }
+
+    /// <summary>Encodes <c>Basic user password</c> and <c>Basic user:password</c>, and returns any other value unchanged.</summary>
+    private static string EncodeBasic(string value) =>
+        value.Split(' ', 2, StringSplitOptions.TrimEntries) is [var scheme, var credentials]
+        && scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && credentials.Split([' ', ':'], 2) is [var user, var password]
+            ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password.TrimStart()}"))}"
+            : value;
+
+    private static string GetAdvice(string text) => RewrittenPath.Match(text) is { Success: true, Groups: var parts }
+        ? "Git Bash rewrites an argument that starts with a slash to a Windows path. Put the method first, as in "
+            + $"\"GET {(parts["path"].Success ? parts["path"].Value.Replace('\\', '/') : "/products")}\", or set MSYS_NO_PATHCONV=1."
+        : "Specify a path, or a method and a path, as in 'POST /orders'.";
 }

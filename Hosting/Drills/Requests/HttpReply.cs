@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace RedisTopologies.Hosting.Drills.Requests;
@@ -17,6 +18,12 @@ internal sealed partial class HttpReply(Uri url, HttpResponseMessage response)
 
     public string? MediaType { get; } = response.Content.Headers.ContentType?.MediaType;
 
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; } =
+    [
+        .. response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
+            .Select(header => KeyValuePair.Create(header.Key, header.Value.ToString())),
+    ];
+
     public string Body { get; init; } = string.Empty;
 
     /// <summary>Gets a value indicating whether the body reached <see cref="Visitor.MaxBodyLength"/>.</summary>
@@ -25,8 +32,19 @@ internal sealed partial class HttpReply(Uri url, HttpResponseMessage response)
     /// <summary>Gets a value indicating whether the app asks the visitor to sign in.</summary>
     public bool NeedsLogin => Status is "401" or "403" || (Location is not null && LoginUrl.IsMatch(Location.PathAndQuery));
 
+    public bool HasPasswordField => PasswordField.IsMatch(Body);
+
+    private string DecodedBody => field ??= WebUtility.HtmlDecode(Body);
+
+    [GeneratedRegex("""<input[^>]*\stype=["']?password""", RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
+    private static partial Regex PasswordField { get; }
+
     [GeneratedRegex(
         @"/((log|sign)[-_]?(in|on)|authorize)\b|[?&]response_type=",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex LoginUrl { get; }
+
+    /// <summary>Determines whether the body contains a text, either as it is or encoded as HTML.</summary>
+    public bool Contains(string? text) =>
+        text is not null && (Body.Contains(text, StringComparison.Ordinal) || DecodedBody.Contains(text, StringComparison.Ordinal));
 }

@@ -1,3 +1,6 @@
+using RedisTopologies.Hosting.Drills.Requests.HttpFiles;
+using RedisTopologies.Hosting.Drills.Requests.Journeys;
+
 namespace RedisTopologies.Hosting.Drills.Requests;
 
 /// <summary>Reads the requests that the user has listed, and assigns each to a resource.</summary>
@@ -9,29 +12,26 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
     /// <summary>The maximum number of requests. Each is sent every second.</summary>
     private const int MaxRequests = 50;
 
+    private readonly IResource[] _servers = [.. running.Where(resource => GetOrigin(resource) is not null)];
+    private readonly List<(IResource Resource, string Label)> _labels = [];
+
+    private string ServerNames =>
+        _servers.Length == 0 ? "None has one" : $"These have one: {string.Join(", ", _servers.Select(one => one.Name))}";
+
     /// <summary>Returns the scheme, host and port of a resource, or null if it has no HTTP endpoint.</summary>
     /// <remarks>HTTPS is preferred, because an app may answer HTTP with a redirection that doesn't use Redis.</remarks>
-    public static string? GetOrigin(IResource resource) => (resource as IResourceWithEndpoints)?.GetEndpoints()
-        .Where(endpoint => endpoint is { IsAllocated: true, Scheme: "http" or "https" })
-        .MaxBy(endpoint => endpoint.Scheme == "https")?.Url;
+    public static string? GetOrigin(IResource resource) => GetEndpoints(resource).MaxBy(endpoint => endpoint.Scheme == "https")?.Url;
 
     /// <summary>Returns the traffic of each resource, and warns about the requests that are skipped.</summary>
     /// <exception cref="DistributedApplicationException">A file or a resource can't be found, or a file is invalid.</exception>
     public ILookup<IResource, ITraffic> Resolve(DrillOptions options, TimeProvider time, Action<string> warn)
     {
-        var requests = options.Requests.SelectMany(Read).ToArray();
-        return requests.Length <= MaxRequests
-            ? requests.GroupBy(one => (one.Resource, one.Request.Label)).SelectMany(same => same.Index()).ToLookup(
-                one => one.Item.Resource,
-                ITraffic (one) => new SingleRequest(
-                    one.Index == 0 ? one.Item.Request.Label : $"{one.Item.Request.Label} ({one.Index + 1})",
-                    one.Item.Request,
-                    GetOrigin(one.Item.Resource)!,
-                    new(options.IsStandalone),
-                    time))
-            : throw new DistributedApplicationException(
-                $"A drill can send at most {MaxRequests} different requests. List only those that use Redis.");
+        _labels.Clear();
+        return options.Requests.SelectMany(source => Read(source, options, time, warn)).ToLookup(one => one.Resource, one => one.Traffic);
     }
+
+    private static IEnumerable<EndpointReference> GetEndpoints(IResource resource) => (resource as IResourceWithEndpoints)?.GetEndpoints()
+        .Where(endpoint => endpoint is { IsAllocated: true, Scheme: "http" or "https" }) ?? [];
 
     private static string? GetDirectory(IResource resource) => resource switch
     {
@@ -40,39 +40,82 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
         _ => null,
     };
 
-    private static IReadOnlyList<DrillRequest> ReadFile(string path)
+    private static HttpFile ReadFile(string path, string? environment, Action<string> warn)
     {
         try
         {
-            return new FileInfo(path).Length <= HttpFile.MaxLength
-                ? HttpFile.Parse(Path.GetFileName(path), File.ReadAllText(path))
-                : throw new DistributedApplicationException($"{path} is larger than 1 MB. Keep only the requests that use Redis.");
+            return new(Path.GetFileName(path), HttpDirectory.ReadText(path), new(new(Path.GetDirectoryName(path)!), environment, warn));
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (UnusableRequestException failure)
         {
-            throw new DistributedApplicationException($"{path} can't be read: {failure.Message}", failure);
+            throw new DistributedApplicationException($"{failure.Message}.", failure);
         }
     }
 
-    private IEnumerable<(IResource Resource, DrillRequest Request)> Read(RequestSource source)
+    private List<(IResource Resource, ITraffic Traffic)> Read(
+        RequestSource source, DrillOptions options, TimeProvider time, Action<string> warn)
     {
-        IResource[] servers = [.. running.Where(resource => GetOrigin(resource) is not null)];
-        var names = servers.Length == 0 ? "None has one" : $"These have one: {string.Join(", ", servers.Select(one => one.Name))}";
         var named = source.Resource is null
             ? null
-            : Array.Find(servers, one => one.Name.Equals(source.Resource, StringComparison.OrdinalIgnoreCase))
-                ?? throw new DistributedApplicationException(
-                    $"'{source.Resource}' isn't a running resource with an HTTP endpoint. {names}.");
-        var path = source.File is null ? null : FindFile(source.File, named is null ? servers : [named]);
-        var owners = Array.FindAll(servers, one => path is not null && GetDirectory(one) == Path.GetDirectoryName(path));
-        var resource = named
-            ?? (owners is [var owner] ? owner : null)
-            ?? (servers.Intersect(apps).ToArray() is [var only] ? only : null)
-            ?? throw new DistributedApplicationException(
-                $"Name the resource that receives {source.Request?.Label ?? source.File}, as in 'api:/products'. "
-                + $"It needs an HTTP endpoint. {names}.");
-        return (path is null ? [source.Request!] : ReadFile(path)).Select(request => (resource, request));
+            : FindServer(source.Resource) ?? throw new DistributedApplicationException($"{DescribeUnknown(source.Resource)}.");
+        if (source.Request is { } request)
+        {
+            var resource = named ?? Infer(request.Label, path: null);
+            var label = AddLabel(resource, request);
+            return [(resource, new SingleRequest(label, request, GetOrigin(resource)!, new(options.IsStandalone), time))];
+        }
+
+        var path = FindFile(source.File!, named is null ? _servers : [named]);
+        var file = ReadFile(path, options.HttpEnvironment, warn);
+        var receivers = Assign(file, named, () => Infer(source.File!, path));
+        var context = new JourneyContext(
+            receivers.ToDictionary(one => one.Key, one => GetOrigin(one.Value)!),
+            [.. _servers.SelectMany(GetEndpoints).Select(endpoint => new Uri(endpoint.Url))],
+            time);
+        var planner = new JourneyPlanner(file, context, alwaysSignsIn: options.IsStandalone);
+        file.Report(warn);
+
+        var (groups, visitor) = (planner.Group(), new Visitor());
+        var labels = groups.SelectMany(group => group, (group, step) => (Resource: receivers[group[^1]], Step: step))
+            .OrderBy(one => one.Step.Line).ToDictionary(one => one.Step, one => AddLabel(one.Resource, one.Step.Request));
+        return groups.ConvertAll(group => (receivers[group[^1]], planner.Create(group, labels, visitor)));
     }
+
+    /// <summary>Returns the resource that receives each usable request of a file.</summary>
+    private Dictionary<FileRequest, IResource> Assign(HttpFile file, IResource? named, Func<IResource> infer)
+    {
+        foreach (var request in file.Requests.Where(one => one.Resource is not null && FindServer(one.Resource) is null))
+        {
+            request.Error ??= DescribeUnknown(request.Resource!);
+        }
+
+        // If a file has only one address, the resource that the user named replaces it.
+        var usesPorts = named is null || file.Requests.DistinctBy(request => request.Port).Skip(1).Any();
+        return file.GetUsable().ToDictionary(request => request, request => FindServer(request.Resource)
+            ?? Array.Find(_servers, server => usesPorts && GetEndpoints(server).Any(endpoint => endpoint.Port == request.Port))
+            ?? named ?? infer());
+    }
+
+    /// <summary>Returns a label that's unique within a resource.</summary>
+    private string AddLabel(IResource resource, DrillRequest request)
+    {
+        _labels.Add((resource, request.Label));
+        var count = _labels.Count <= MaxRequests
+            ? _labels.Count(one => one == _labels[^1])
+            : throw new DistributedApplicationException(
+                $"A drill can send at most {MaxRequests} different requests. List only those that use Redis.");
+        return count == 1 ? request.Label : $"{request.Label} ({count})";
+    }
+
+    private IResource? FindServer(string? name) => Array.Find(_servers, one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private string DescribeUnknown(string name) => $"'{name}' isn't a running resource with an HTTP endpoint. {ServerNames}";
+
+    private IResource Infer(string subject, string? path) =>
+        Array.FindAll(_servers, one => path is not null && GetDirectory(one) == Path.GetDirectoryName(path)) is [var owner] ? owner
+        : _servers.Intersect(apps).ToArray() is [var only] ? only
+        : throw new DistributedApplicationException(
+            $"Name the resource that receives {subject}, as in 'api:/products'. It needs an HTTP endpoint. {ServerNames}.");
 
     /// <summary>Looks for a file in the resources' directories, the AppHost's directory, and the solution's directory above it.</summary>
     private string FindFile(string file, IResource[] resources)

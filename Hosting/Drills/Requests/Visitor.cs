@@ -22,7 +22,8 @@ internal sealed class Visitor(bool keepsCookies = true)
         SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
     });
 
-    private readonly CookieContainer? _cookies = keepsCookies ? new() : null;
+    // All resources are on one host, and the default of 20 cookies for a host would evict some.
+    private readonly CookieContainer? _cookies = keepsCookies ? new() { PerDomainCapacity = CookieContainer.DefaultCookieLimit } : null;
 
     public static Visitor WithoutCookies { get; } = new(keepsCookies: false);
 

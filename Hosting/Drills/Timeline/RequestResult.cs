@@ -12,9 +12,35 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
     public const string Healthy = "healthy";
     public const string Degraded = "degraded";
 
+    /// <summary>The status of a request whose session the app no longer accepts.</summary>
+    public const string SignedOut = "is signed out";
+
+    /// <summary>The status of a request that didn't read what its journey wrote.</summary>
+    public const string Stale = "returns stale data";
+
+    public const string LacksText = "lacks the expected text";
+    public const string NeedsLogin = "needs a login";
+
+    /// <summary>The start of the status of a request whose sign-in failed.</summary>
+    public const string CannotSignIn = "can't sign in: ";
+
+    /// <summary>The start of the status of a request that needs the result of an earlier one.</summary>
+    public const string Skipped = "isn't sent, because ";
+
+    /// <summary>The end of a status that's caused by another request, to which the app didn't respond.</summary>
+    public const string NoResponse = "gets no response";
+
     internal double End => Start + Duration;
 
     internal bool IsSuccess => Status is Completed or Healthy or Degraded or ['2' or '3', _, _];
 
-    internal bool IsResponse => Status is Completed or [>= '1' and <= '5', _, _];
+    internal bool HasStatusCode => Status is [>= '1' and <= '5', _, _];
+
+    internal bool LacksSession => Status is SignedOut or NeedsLogin || HasPrefix(CannotSignIn);
+
+    /// <summary>Gets a value indicating whether the app responded, either to this request or to the one that prevented it.</summary>
+    internal bool IsResponse => HasStatusCode || Status is Completed or Stale or LacksText
+        || ((LacksSession || HasPrefix(Skipped)) && !Status!.EndsWith(NoResponse, StringComparison.Ordinal));
+
+    private bool HasPrefix(string prefix) => Status?.StartsWith(prefix, StringComparison.Ordinal) == true;
 }
