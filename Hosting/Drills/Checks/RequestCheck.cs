@@ -45,11 +45,12 @@ internal static class RequestCheck
         }
 
         var example = bad.LastOrDefault(result => result.Status is not null) ?? bad[^1];
-        var what = !normal.IsFailed(example) ? "is slow or hangs" : example.IsResponse ? $"returns {example.Status}" : example.Status;
+        var what = !normal.IsFailed(example) ? "is slow or hangs" : example.HasStatusCode ? $"returns {example.Status}" : example.Status;
         var before = normal.BadShare > 0 ? $", against {normal.BadShare * 100:0}% without a fault" : null;
 
         // A session can expire and a rate limit can be reached without a fault. Aspire's proxy can lose an app when it restarts.
-        var mayBeUnrelated = example.Status is ['3' or '4', _, _] || (trial.HasRestarted && !results.Any(result => result.IsResponse));
+        var mayBeUnrelated = example.Status is ['3' or '4', _, _] || example.LacksSession
+            || (trial.HasRestarted && !results.Any(result => result.IsResponse));
         var isSevere = bad.Length >= recent.Length * Math.Min(normal.BadShare + CertainIncrease, 1);
         return new(
             CheckResult.Decide(isNormal: false, bad.Length >= MinBad && bad[^1].Start >= end - (window / 3)),
