@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace RedisTopologies.Hosting.Encryption;
 
@@ -35,6 +36,25 @@ internal static class DeveloperCertificate
         };
     }
 
+    /// <summary>Returns a certificate with the key that Aspire has cached for it, or null if the cache has no matching key.</summary>
+    /// <remarks>On macOS, exporting the key from the certificate store asks for the keychain password.</remarks>
+    internal static KeyPair? ReadCached(X509Certificate2 certificate, string homeDirectory)
+    {
+        try
+        {
+            var name = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(certificate.Thumbprint)));
+            using var key = RSA.Create();
+            key.ImportFromPem(File.ReadAllText(Path.Combine(homeDirectory, ".aspire", "dev-certs", "https", $"{name}.key")));
+            return key.ExportRSAPublicKey().SequenceEqual(certificate.GetPublicKey())
+                ? new KeyPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem())
+                : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
+        {
+            return null;
+        }
+    }
+
     private static KeyPair? Read()
     {
         try
@@ -44,6 +64,11 @@ internal static class DeveloperCertificate
                 .Where(certificate =>
                     certificate.Extensions[ExtensionOid] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
                 .MaxBy(certificate => (certificate.Extensions[ExtensionOid]!.RawData.FirstOrDefault(), certificate.NotAfter));
+            if (newest is not null && ReadCached(newest, Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)) is { } cached)
+            {
+                return cached;
+            }
+
             using var key = newest?.GetRSAPrivateKey();
             return key is null ? null : new KeyPair(newest!.ExportCertificatePem(), Export(key));
         }
