@@ -26,6 +26,7 @@ internal static class TopologyRegistration
         where T : RedisTopologyResource
     {
         CommandRegistration.AddIfRequested(builder);
+        Machine.SelectedRuntime = Machine.ReadSelectedRuntime(builder.Configuration);
 
         // Aspire runs subscribers in the order in which they're added. In run mode, TopologyPreparation follows this one.
         builder.Services.TryAddEventingSubscriber<HandleCompletion>();

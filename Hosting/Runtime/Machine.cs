@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Configuration;
 
 namespace RedisTopologies.Hosting.Runtime;
@@ -28,8 +29,19 @@ internal static class Machine
     private static readonly ConcurrentDictionary<string, ServerProgram> Programs = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<string, bool> TlsSupport = new(StringComparer.Ordinal);
 
+    /// <summary>The settings with which Aspire selects a container runtime, in order of precedence.</summary>
+    private static readonly string[] RuntimeSettings =
+        ["DcpPublisher:ContainerRuntime", "ASPIRE_CONTAINER_RUNTIME", "DOTNET_ASPIRE_CONTAINER_RUNTIME"];
+
+    /// <summary>Gets or sets the container runtime that the AppHost selects, or null. It's read when the runtime is first needed.</summary>
+    public static string? SelectedRuntime { get; set; }
+
     /// <summary>Gets the detected container runtime, including an error message if it can't be used.</summary>
     public static ContainerRuntime ContainerRuntime => RuntimeFound.Value;
+
+    /// <summary>Returns the container runtime that a configuration selects for Aspire's orchestrator, or null.</summary>
+    public static string? ReadSelectedRuntime(IConfiguration configuration) =>
+        RuntimeSettings.Select(key => configuration[key]).FirstOrDefault(value => !string.IsNullOrEmpty(value));
 
     /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or can be pulled.</summary>
     public static string? GetImageError(ContainerRuntime runtime, ContainerImage image) =>
@@ -52,8 +64,7 @@ internal static class Machine
 
     private static ContainerRuntime FindRuntime()
     {
-        // Use the same environment variable as Aspire's orchestrator to select the runtime.
-        var chosen = Environment.GetEnvironmentVariable("ASPIRE_CONTAINER_RUNTIME");
+        var chosen = SelectedRuntime ?? ReadSelectedRuntime(new ConfigurationBuilder().AddEnvironmentVariables().Build());
         string[] candidates = string.IsNullOrEmpty(chosen) ? ["docker", "podman"] : [chosen];
         var errors = new List<string>();
         foreach (var command in candidates)

@@ -16,9 +16,19 @@ internal static partial class ProcessTree
     /// <summary>Returns the IDs of the processes that can be inspected, keyed by the ID of their parent.</summary>
     /// <remarks>On Unix, the leader of a process group counts as a parent too, because an orphan gets a new parent.</remarks>
     public static ILookup<string, string> ListChildren() =>
-        (OperatingSystem.IsWindows() ? ListOnWindows() : Platform.HasSocketDiagnostics ? ListOnLinux() : ListWithPs())
+        (OperatingSystem.IsWindows() ? LinkToParents([.. ListOnWindows()])
+            : Platform.HasSocketDiagnostics ? ListOnLinux() : ListWithPs())
             .SelectMany(ids => ids.Distinct().Skip(1), (ids, parent) => (Id: ids[0], Parent: parent))
             .ToLookup(pair => pair.Parent, pair => pair.Id, StringComparer.Ordinal);
+
+    /// <summary>Returns the ID of each process and of its parent, unless a newer process has taken the parent's ID.</summary>
+    /// <remarks>Windows keeps reporting the ID of a parent that has exited, and reuses that ID.</remarks>
+    internal static IEnumerable<string[]> LinkToParents(IReadOnlyList<(long Id, long Parent, long Created)> processes)
+    {
+        var created = processes.ToLookup(process => process.Id, process => process.Created);
+        return processes.Where(process => created[process.Parent].All(time => time <= process.Created))
+            .Select(string[] (process) => [$"{process.Id}", $"{process.Parent}"]);
+    }
 
     private static IEnumerable<string[]> ListWithPs() =>
         ProcessRunner.Run(ListTimeout, "ps", "-A", "-o", "pid=", "-o", "ppid=", "-o", "pgid=").Output
@@ -42,7 +52,10 @@ internal static partial class ProcessTree
         });
 
     [SupportedOSPlatform("windows")]
-    private static IEnumerable<string[]> ListOnWindows() => Process.GetProcesses().Select(string[] (process) =>
+    private static IEnumerable<(long, long, long)> ListOnWindows() => Process.GetProcesses().SelectMany(InspectOnWindows);
+
+    [SupportedOSPlatform("windows")]
+    private static IEnumerable<(long, long, long)> InspectOnWindows(Process process)
     {
         using (process)
         {
@@ -50,14 +63,19 @@ internal static partial class ProcessTree
             using var handle = OpenProcess(QueryAccess, inherits: 0, process.Id);
             Span<nint> fields = stackalloc nint[6];
             return !handle.IsInvalid && NtQueryInformationProcess(handle, 0, fields, fields.Length * nint.Size, out _) == 0
-                ? [$"{process.Id}", $"{fields[^1]}"]
+                && GetProcessTimes(handle, out var created, out _, out _, out _) != 0
+                ? [(process.Id, fields[^1], created)]
                 : [];
         }
-    });
+    }
 
     [SupportedOSPlatform("windows")]
     [LibraryImport("kernel32.dll")]
     private static partial Microsoft.Win32.SafeHandles.SafeProcessHandle OpenProcess(int access, int inherits, int id);
+
+    [SupportedOSPlatform("windows")]
+    [LibraryImport("kernel32.dll")]
+    private static partial int GetProcessTimes(SafeHandle process, out long created, out long exited, out long kernel, out long user);
 
     [SupportedOSPlatform("windows")]
     [LibraryImport("ntdll.dll")]
