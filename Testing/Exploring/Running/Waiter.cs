@@ -12,7 +12,8 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
     /// <summary>
     /// The maximum time that one poll counts toward a timeout. This prevents timeouts while a debugger is paused or the machine is busy.
     /// </summary>
-    private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(10);
+    /// <remarks>It must exceed an idle poll, which lasts until the next timer tick. On Windows, that takes up to 16 ms.</remarks>
+    private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(OperatingSystem.IsWindows() ? 20 : 10);
 
     /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
     public bool HasSeenLateWork { get; private set; }
