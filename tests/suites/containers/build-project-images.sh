@@ -27,6 +27,15 @@ make_base() {
 # build_image NAME ARGUMENT...: runs 'docker build', and prints its output only if it fails.
 build_image() { docker build --tag "$@" >"$work/build.log" 2>&1 || { tail -n 30 "$work/build.log" >&2; fail "Failed to build the image $1."; }; }
 
+# copy_dotnet DIRECTORY: copies the SDK that this repository uses, and the runtimes of its major version. A CI runner has many others.
+copy_dotnet() (
+  version=$(dotnet --version)
+  mkdir -p "$1"
+  cd "$(dirname "$(readlink -f "$(command -v dotnet)")")"
+  shopt -s nullglob
+  cp -r --parents dotnet host "sdk/$version" sdk-manifest[s] {shared,packs}/*/"${version%%.*}".* "$1"
+)
+
 # make_sdk PROJECT...: builds an SDK image that contains the projects' NuGet packages, so that the projects build offline.
 make_sdk() {
   mkdir -p "$work/sdk" "$work/source"
@@ -35,7 +44,7 @@ make_sdk() {
     NUGET_PACKAGES="$work/sdk/packages" dotnet restore "$work/source/$project" -r "$runtime" -p:SelfContained=true --verbosity quiet >"$work/restore.log" 2>&1 ||
       { cat "$work/restore.log" >&2; fail "Failed to restore the packages of $project."; }
   done
-  cp -r "$(dirname "$(readlink -f "$(command -v dotnet)")")" "$work/sdk/dotnet"
+  copy_dotnet "$work/sdk/dotnet"
   echo '<configuration><packageSources><clear /></packageSources></configuration>' >"$work/sdk/NuGet.Config"
   cat >"$work/sdk/Dockerfile" <<END
 FROM $base
