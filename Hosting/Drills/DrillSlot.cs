@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Dashboard;
@@ -53,10 +54,12 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             throw new DistributedApplicationException(obstacle);
         }
 
-        List<string> warnings = [];
+        var wasDebugging = IdeLimits.IsDebugging(topology.Services.Configuration);
+        List<string> warnings = wasDebugging ? [IdeLimits.DebuggerWarning] : [];
         var apps = await AppFinder.FindAsync(
             topology, options, appHostDirectory, text => HostingLog.DrillProgress(logger, text), warnings.Add, cancellationToken)
             .ConfigureAwait(false);
+        await IdeLimits.CheckProcessIdsAsync(topology.Services, apps, warnings.Add, cancellationToken).ConfigureAwait(false);
         var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
         var drill = new Drill(topology, options, apps, text =>
         {
@@ -77,6 +80,7 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             try
             {
                 var report = await RunUntilCanceledAsync(drill, cancellationToken).ConfigureAwait(false);
+                report = wasDebugging || Debugger.IsAttached ? IdeLimits.DiscloseDebugger(report) : report;
                 return _last = ReportFiles.Save(report, drill.Timeline, options.ReportDirectory, topology.Services.Time.GetLocalNow());
             }
             finally
