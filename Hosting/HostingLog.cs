@@ -87,6 +87,27 @@ internal static partial class HostingLog
         "{Topology}: starting with no data. Any data in the persistent AddRedis container stays there and isn't imported.")]
     public static partial void ContainerNotImported(ILogger logger, string topology);
 
+    [LoggerMessage(
+        60,
+        LogLevel.Information,
+        "{Topology}: copied the data of the persistent container {Container} to {Node}. The container is unchanged, and doesn't "
+        + "receive the apps' writes from now on.")]
+    public static partial void ContainerImported(ILogger logger, string topology, string container, string node);
+
+    [LoggerMessage(
+        61,
+        LogLevel.Information,
+        "{Topology}: the persistent container {Container} isn't used, because {Node} has its own data. To replace that data with the "
+        + "container's, remove the node's container or process, and delete {Files}.")]
+    public static partial void ContainerNotUsed(ILogger logger, string topology, string container, string node, string files);
+
+    [LoggerMessage(
+        62,
+        LogLevel.Warning,
+        "{Topology}: using another port, because port {Port} belongs to the persistent container {Container}. Clients must use the "
+        + "connection string to reach the same data as the apps.")]
+    public static partial void PortLeftToContainer(ILogger logger, string topology, int port, string container);
+
     [LoggerMessage(23, LogLevel.Information, "{Topology}: injected a fault: {Fault}.")]
     public static partial void FaultInjected(ILogger logger, string topology, string fault);
 

@@ -52,6 +52,10 @@ internal sealed record PersistedState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RelayPort { get; init; }
 
+    /// <summary>Gets the ports of the fault relay in front of a persistent server, or null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodePorts? FaultRelayPorts { get; init; }
+
     /// <summary>Gets the counts that the AppHost declared, or null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeclaredSize? Declared { get; init; }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Runtime;
 
@@ -16,29 +15,7 @@ namespace RedisTopologies.Hosting.Handles;
 /// <param name="logger">The logger.</param>
 internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerImage image, ILogger logger)
 {
-    /// <summary>The name of the file that records which source files were imported. Its first line contains the format version.</summary>
-    private const string RecordFile = "imported-from-addredis";
-    private const string RecordHeader = "version 1\n";
-
-    private const string Snapshot = "dump.rdb";
-    private const string LegacyAof = "appendonly.aof";
-    private const string AofDirectory = "appendonlydir";
-
-    private string RecordPath => Path.Combine(plan.Directory.Path, RecordFile);
-
-    /// <summary>
-    /// Gets a value indicating whether the source server ran with <c>--appendonly yes</c> and therefore loaded the AOF instead of the RDB
-    /// snapshot.
-    /// </summary>
-    private bool IsAofEnabled => GetSetting("appendonly") == "yes";
-
-    private string FirstNodeDirectory => plan.Directory.GetNodePath(plan.DataNodes[0].Name);
-
-    /// <summary>
-    /// Gets the name of the first node's volume, or null if the node stores its data in <see cref="FirstNodeDirectory"/>.
-    /// </summary>
-    private string? FirstNodeVolume => plan.DataNodes[0].Annotations.OfType<ContainerMountAnnotation>()
-        .FirstOrDefault(mount => DataMount.IsData(mount) && mount.Type == ContainerMountType.Volume)?.Source;
+    private ImportTarget Target => new(plan, image, CreateError);
 
     /// <summary>
     /// Gets the advice for starting without the source data. With a <c>RunAs...</c> method, moving the call would also remove the storage
@@ -54,6 +31,12 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
     /// <inheritdoc cref="Run" path="/exception"/>
     public static void RunIfNeeded(TopologyPlan plan, ILogger logger)
     {
+        if (plan is { Decision.Error: null, Resource: { DrillServers: > 0, Handle: { IsReplaced: true, Copied.Image: { } own } handle } }
+            && new ContainerImport(plan, handle, logger).TryRun(data => new DataImport(plan, data, own, logger).ListSource() is [_, ..]))
+        {
+            return;
+        }
+
         switch (plan.Resource.Handle)
         {
             case { SkipsStorage: true, Copied.Data: { } skipped }:
@@ -143,147 +126,42 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
     {
         if (source.IsVolume)
         {
-            return ContainerVolume.Exists(source.Source) ? Volume(source.Source).List($"{Snapshot} {LegacyAof} {AofDirectory}/*") : null;
+            return ContainerVolume.Exists(source.Source) ? Volume(source.Source).List(ImportTarget.Patterns) : null;
         }
 
-        if (!Directory.Exists(source.Source))
-        {
-            return null;
-        }
-
-        var aof = new DirectoryInfo(Path.Combine(source.Source, AofDirectory));
-        return string.Join('\n', (aof.Exists ? aof.GetFiles() : [])
-            .Concat(((string[])[Snapshot, LegacyAof]).Select(name => new FileInfo(Path.Combine(source.Source, name))))
-            .Where(file => file.Exists)
-            .Select(file => FormattableString.Invariant($"{file.Name} {file.Length} {file.LastWriteTimeUtc:O}"))
-            .Order(StringComparer.Ordinal));
+        return Directory.Exists(source.Source) ? ImportTarget.ListFiles(source.Source) : null;
     }
 
     private void Import(string files)
     {
-        var record = $"{RecordHeader}{files}\n";
-        if (plan.SavedState is not null || FirstNodeHasData())
+        var record = $"{ImportTarget.RecordHeader}{files}\n";
+        if (Target.HasData())
         {
-            if (!File.Exists(RecordPath) || File.ReadAllText(RecordPath).ReplaceLineEndings("\n") != record)
+            if (Target.ReadRecord() != record)
             {
                 throw CreateError("That data has changed since it was imported, or the topology has started without it. "
-                    + $"To replace the topology's data with it, delete {DescribeTopologyFiles()}.");
+                    + $"To replace the topology's data with it, delete {Target.DescribeTopologyFiles()}.");
             }
 
             return;
         }
 
-        if ((plan.Resource.ImportAdvice ?? ValidateLayout(files)) is { } advice)
+        if ((plan.Resource.ImportAdvice ?? Target.ValidateLayout(files)) is { } advice)
         {
             throw CreateError(advice);
         }
 
-        plan.Directory.Acquire();
-        var staging = Path.Combine(plan.Directory.Path, "import");
-        try
+        Target.WithStaging(staging =>
         {
-            Stage(staging);
-            CopyToFirstNode(Path.Combine(staging, AofDirectory));
-        }
-        finally
-        {
-            DeleteDirectory(staging);
-        }
-
-        PrivateFiles.Write(RecordPath, record);
-        HostingLog.DataImported(logger, plan.Name, source);
-    }
-
-    /// <summary>
-    /// Copies the source data into a staging directory and converts it to the AOF layout, because nodes load only the AOF.
-    /// </summary>
-    private void Stage(string staging)
-    {
-        DeleteDirectory(staging);
-        PrivateFiles.CreateDirectory(staging);
-        if (source.IsVolume)
-        {
-            Volume(source.Source).CopyTo(staging);
-        }
-
-        var from = source.IsVolume ? staging : source.Source;
-        var aof = Path.Combine(staging, AofDirectory);
-        var usesAof = Directory.Exists(Path.Combine(from, AofDirectory)) && (IsAofEnabled || !File.Exists(Path.Combine(from, Snapshot)));
-        if (!usesAof)
-        {
-            const string baseFile = "appendonly.aof.1.base.rdb";
-            DeleteDirectory(aof);
-            Directory.CreateDirectory(aof);
-            File.Copy(Path.Combine(from, Snapshot), Path.Combine(aof, baseFile));
-            File.WriteAllText(Path.Combine(aof, "appendonly.aof.manifest"), $"file {baseFile} seq 1 type b\n");
-        }
-        else if (from != staging)
-        {
-            Directory.CreateDirectory(aof);
-            foreach (var file in Directory.GetFiles(Path.Combine(from, AofDirectory)))
+            if (source.IsVolume)
             {
-                File.Copy(file, Path.Combine(aof, Path.GetFileName(file)));
+                Volume(source.Source).CopyTo(staging);
             }
-        }
 
-        if (plan.Server is { } server
-            && RdbCompatibility.FindUnsupportedFormat(server, plan.Resource.Settings, [aof], recorded: null) is { } format)
-        {
-            throw CreateError(
-                $"{server} can't load its RDB format {format}. Run the topology on {ServerRelease.DescribeRequiredVersion(format)}.");
-        }
-    }
-
-    /// <summary>Returns an error message if the first node wouldn't be able to load the imported files; otherwise, null.</summary>
-    private string? ValidateLayout(string files)
-    {
-        if (GetSetting("appendonly") == "no" || GetSetting("appendfilename") is not null || GetSetting("appenddirname") is not null)
-        {
-            return "The import needs the default append-only file. Remove 'appendonly no', 'appendfilename' and 'appenddirname'.";
-        }
-
-        var names = files.Split('\n').Select(line => line.Split(' ')[0]).ToArray();
-        return names.Contains(LegacyAof) && (IsAofEnabled || !names.Contains(Snapshot))
-            ? $"Its {LegacyAof} is in the format of Redis 6. Start the plain AddRedis once with Redis 7 or later, which converts the file."
-            : null;
-    }
-
-    private string? GetSetting(string key) => plan.Resource.Settings.GetConfigurationValue(key);
-
-    private bool FirstNodeHasData() => FirstNodeVolume is { } volume
-        ? ContainerVolume.Exists(volume) && Volume(volume).List($"{AofDirectory}/*").Length > 0
-        : Directory.Exists(Path.Combine(FirstNodeDirectory, AofDirectory));
-
-    private void CopyToFirstNode(string aof)
-    {
-        if (FirstNodeVolume is { } volume)
-        {
-            Volume(volume).CopyFrom(aof);
-            return;
-        }
-
-        PrivateFiles.CreateDirectory(FirstNodeDirectory);
-        Directory.Move(aof, Path.Combine(FirstNodeDirectory, AofDirectory));
-    }
-
-    /// <summary>
-    /// Lists the topology's files and volumes for an error message that tells the user what to delete. The directory of a bind mount also
-    /// contains the source data, so it must not be deleted entirely.
-    /// </summary>
-    private string DescribeTopologyFiles()
-    {
-        var volumes = plan.Nodes.SelectMany(node => node.Annotations.OfType<ContainerMountAnnotation>())
-            .Where(mount => mount.Type == ContainerMountType.Volume && DataMount.IsData(mount)).Select(mount => mount.Source).ToArray();
-        return $"{TopologyDirectory.StateFile} and the {plan.Name}-* directories in {plan.Directory.Path}"
-            + (volumes.Length > 0 ? $", and the volumes {string.Join(", ", volumes)}" : string.Empty);
-    }
-
-    private static void DeleteDirectory(string path)
-    {
-        if (Directory.Exists(path))
-        {
-            Directory.Delete(path, recursive: true);
-        }
+            Target.Store(source.IsVolume ? staging : source.Source, staging);
+        });
+        Target.WriteRecord(record);
+        HostingLog.DataImported(logger, plan.Name, source);
     }
 
     private ContainerVolume Volume(string name) => new(name, image);

@@ -103,7 +103,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
                 plan.Name,
                 plan.Resource.Mode,
                 plan.Decision.IsContainer ? RedisRuntime.Container : RedisRuntime.Process,
-                plan.Nodes.ToDictionary(node => node.Name, node => plan.GetPorts(node.Name), StringComparer.Ordinal),
+                plan.Nodes.ToDictionary(node => node.Name, node => plan.AssignedPorts[node.Name], StringComparer.Ordinal),
                 Master,
                 Sorted(_state.InSync))
             {
@@ -115,6 +115,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
                 Resize = plan.Membership.Resize,
                 ContainerFormat = _containerFormat,
                 RelayPort = plan.Resource.Settings.RelayPort is null ? plan.RelayPort : null,
+                FaultRelayPorts = plan.FaultRelayPorts,
             });
             _saveFailureLogged = false;
         }

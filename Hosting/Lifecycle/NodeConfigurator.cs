@@ -54,7 +54,8 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
     {
         var configuration = new NodeConfiguration
         {
-            Address = GetAddress(node),
+            // A persistent node's configuration must not mention the relay, because any change restarts the node.
+            Address = plan.IsPersistent ? GetDirectAddress(node) : GetAddress(node),
             DirectAddress = GetDirectAddress(node),
             Directory = plan.Decision.IsContainer
                 ? NodeConfiguration.ContainerDataDirectory
@@ -125,7 +126,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
     /// Waits until a node's ports are free. Persistent nodes don't wait, because they may still be running from an earlier run.
     /// </summary>
     public Task WaitForPortsUnlessPersistentAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
-        plan.IsPersistent ? Task.CompletedTask : WaitForPortsAsync(node, cancellationToken);
+        plan.IsPersistent && plan.Nodes.Contains(node) ? Task.CompletedTask : WaitForPortsAsync(node, cancellationToken);
 
     /// <summary>Waits until a node's ports are free.</summary>
     /// <exception cref="DistributedApplicationException">A port is still in use after the timeout.</exception>
@@ -159,6 +160,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
             : password!;
     }
 
-    private string GetTlsDirectory(IRedisNodeResource node) =>
-        plan.Decision.IsContainer ? NodeConfiguration.ContainerConfigurationDirectory : plan.KeyDirectory.GetNodePath(node.Name);
+    private string GetTlsDirectory(IRedisNodeResource node) => plan.Decision.IsContainer
+        ? NodeConfiguration.ContainerConfigurationDirectory
+        : (plan.DrillServers.Contains(node) ? plan.SessionDirectory : plan.KeyDirectory).GetNodePath(node.Name);
 }

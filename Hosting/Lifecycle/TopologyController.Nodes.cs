@@ -36,7 +36,7 @@ internal sealed partial class TopologyController
     public Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
         _configurator.FingerprintAsync(node, cancellationToken);
 
-    private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory }.Distinct();
+    private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory, _plan.SessionDirectory }.Distinct();
 
     /// <summary>
     /// Makes a starting node a member, and returns the master that it should replicate, or null. If the topology is already formed, the

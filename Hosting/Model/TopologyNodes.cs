@@ -41,6 +41,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     {
         if (Plan is null)
         {
+            LeavePortToOriginalContainer();
             var plan = new TopologyPlan(topology, PlanRuntime(), _freePorts);
             foreach (var node in plan.Nodes.Concat(plan.DrillServers))
             {
@@ -109,6 +110,19 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         }
 
         (Plan, _runtime) = (null, null);
+    }
+
+    /// <summary>
+    /// Gives up the fixed port of an <c>AddRedis</c> resource if its persistent container needs it, unless the server already has it.
+    /// </summary>
+    private void LeavePortToOriginalContainer()
+    {
+        if (topology.Settings.FirstPort is { } port && port == topology.Handle?.Copied.Port
+            && OriginalContainer.Find(topology) is { } original && original.Publishes(port)
+            && PlanRuntime().SavedState?.Ports.Values.Any(saved => saved.Port == port) != true)
+        {
+            topology.Settings.FirstPort = null;
+        }
     }
 
     /// <summary>Gives a drill server the configuration of a node, such as the mounts for its modules, but no additional ports.</summary>

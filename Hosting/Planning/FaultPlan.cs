@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Planning;
 /// <summary>Describes whether a topology runs behind the fault relay, and on which ports its nodes then listen.</summary>
 /// <param name="UnavailableReason">A message that explains why there is no relay, or null if there is one.</param>
 /// <param name="DirectPorts">
-/// The ports on which the nodes listen, keyed by node name. They change in every run, while the announced ports are saved with the data.
+/// The ports on which the nodes listen, keyed by node name. They change in every run, unless the node is a persistent server.
 /// </param>
 internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<string, NodePorts> DirectPorts)
 {
@@ -22,7 +22,11 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
     public IReadOnlyList<string> DrillServers { get; private init; } = [];
 
     /// <summary>Decides whether the relay can run, and reserves a direct port for each announced port if so.</summary>
-    public static FaultPlan Create(RedisTopologyResource topology, RuntimePlan runtime, IReadOnlyDictionary<string, NodePorts> announced)
+    /// <remarks>
+    /// A persistent server keeps its assigned ports, and has no tunnel because it has no peers. It therefore doesn't depend on the relay,
+    /// and adding or removing the relay doesn't restart it.
+    /// </remarks>
+    public static FaultPlan Create(RedisTopologyResource topology, RuntimePlan runtime, IReadOnlyDictionary<string, NodePorts> assigned)
     {
         if (FindObstacle(topology, runtime) is { } obstacle)
         {
@@ -30,16 +34,18 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
         }
 
         static int? TakeFor(int? port) => port is null ? null : FreePorts.Take(1)[0];
-        FreePorts.Reserve(announced.Values.SelectMany(node => node.All));
+        FreePorts.Reserve(assigned.Values.SelectMany(node => node.All));
         var drillServers = Enumerable.Range(1, topology.DrillServers)
-            .ToDictionary(number => $"{topology.Name}-drill-{number}", _ => announced.Values.First(), StringComparer.Ordinal);
-        return new(UnavailableReason: null, announced.Concat(drillServers).ToDictionary(
+            .ToDictionary(number => $"{topology.Name}-drill-{number}", _ => assigned.Values.First(), StringComparer.Ordinal);
+        return new(UnavailableReason: null, assigned.Concat(drillServers).ToDictionary(
             node => node.Key,
-            node => new NodePorts(FreePorts.Take(1)[0], TakeFor(node.Value.BusPort)) { TlsPort = TakeFor(node.Value.TlsPort) },
+            node => runtime.IsPersistent && assigned.ContainsKey(node.Key)
+                ? node.Value
+                : new NodePorts(FreePorts.Take(1)[0], TakeFor(node.Value.BusPort)) { TlsPort = TakeFor(node.Value.TlsPort) },
             StringComparer.Ordinal))
         {
             DrillServers = [.. drillServers.Keys],
-            Tunnels = announced.Keys.Where(_ => runtime.Decision.IsContainer)
+            Tunnels = assigned.Keys.Where(_ => runtime.Decision.IsContainer && !runtime.IsPersistent)
                 .ToDictionary(node => node, _ => new TunnelAddress(FreePorts.Take(1)[0]), StringComparer.Ordinal),
         };
     }
@@ -48,7 +54,7 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
         !topology.Settings.FaultInjection
             ? "because fault injection is off. Call WithFaultInjection() on the topology, or set FaultInjection to true"
         : runtime.Decision.Error is not null ? "because its nodes can't run on this machine"
-        : runtime.IsPersistent
+        : runtime.IsPersistent && (topology.DrillServers == 0 || !runtime.AnnounceAddress.Equals(IPAddress.Loopback))
             ? "because its nodes keep running after the AppHost exits, and would then lose their network. Use a session lifetime"
         : runtime.Decision.IsContainer && !CanIntercept(topology.Settings, runtime.AnnounceAddress)
             ? $"because its containers can't redirect the traffic for {runtime.AnnounceAddress} to the relay. "

@@ -23,7 +23,7 @@ internal static class PortAssignment
         TopologyDirectory directory)
     {
         var savedPorts = saved?.Ports ?? new Dictionary<string, NodePorts>();
-        FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All));
+        FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All).Concat(saved?.FaultRelayPorts?.All ?? []));
         if (topology.Settings.FirstPort is { } first)
         {
             return lost.Count == 0
@@ -68,6 +68,16 @@ internal static class PortAssignment
             : FreePorts.Take(1)[0];
         FreePorts.Reserve([port]);
         return port;
+    }
+
+    /// <summary>Selects the fault relay's ports for a persistent server, reusing those of the previous run if they are free.</summary>
+    public static NodePorts ForFaultRelay(NodePorts? saved, NodePorts server)
+    {
+        int Take(int? previous) =>
+            previous is > 0 and <= IPEndPoint.MaxPort and var port && !server.All.Contains(port) && FreePorts.IsFree(port)
+                ? port
+                : FreePorts.Take(1)[0];
+        return new(Take(saved?.Port), BusPort: null) { TlsPort = server.TlsPort is null ? null : Take(saved?.TlsPort) };
     }
 
     /// <summary>

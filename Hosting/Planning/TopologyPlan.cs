@@ -37,10 +37,12 @@ internal sealed class TopologyPlan
         RelayPort = Shape.HasMovingPrimary ? settings.RelayPort ?? PortAssignment.ForRelay(SavedState, _ports) : null;
         Membership = Membership.Create(Shape, Name, SavedState);
         Faults = FaultPlan.Create(topology, runtime, _ports);
-        KeyDirectory = IsPersistent ? new(PersistentKeys.GetDirectory(Directory.Path), Name, isPersistent: true)
-            : Directory.IsPersistent && (Tls is not null || Faults.DrillServers.Count > 0)
-                ? new(topology.TemporaryPath, Name, isPersistent: false)
+        FaultRelayPorts =
+            IsPersistent && Faults.HasRelay ? PortAssignment.ForFaultRelay(SavedState?.FaultRelayPorts, _ports.Values.Single()) : null;
+        SessionDirectory = Directory.IsPersistent && ((Tls is not null && !IsPersistent) || Faults.DrillServers.Count > 0)
+            ? new(topology.TemporaryPath, Name, isPersistent: false)
             : Directory;
+        KeyDirectory = IsPersistent ? new(PersistentKeys.GetDirectory(Directory.Path), Name, isPersistent: true) : SessionDirectory;
         if (ValidateRdbVersion(settings) is { } error)
         {
             throw new DistributedApplicationException($"{Name}: {error}");
@@ -105,7 +107,7 @@ internal sealed class TopologyPlan
     public string HostForContainers => IsOnLoopback ? GatewayHost : $"{AnnounceAddress}";
 
     /// <summary>Gets a value indicating whether the nodes are containers that run the forwarder.</summary>
-    public bool HasForwarder => Decision.IsContainer && (Faults.HasRelay || (IsOnLoopback && IsIPv4 && _ports.Count > 1));
+    public bool HasForwarder => Decision.IsContainer && (Faults.Tunnels.Count > 0 || (IsOnLoopback && IsIPv4 && _ports.Count > 1));
 
     /// <summary>Gets the program that a process node runs, followed by its leading arguments.</summary>
     public string[] CommandLine => Machine.GetCommandLine(Executable);
@@ -126,12 +128,21 @@ internal sealed class TopologyPlan
     public IReadOnlyDictionary<string, string> TlsFiles => Tls?.GetFiles(PartnerTls) ?? [];
 
     /// <summary>
-    /// Gets the directory for the TLS keys of process nodes and the files of drill servers. It is separate from a persistent data
-    /// directory, which users may copy or share.
+    /// Gets the directory for the TLS keys of process nodes. It is separate from a persistent data directory, which users may copy or
+    /// share.
     /// </summary>
     public TopologyDirectory KeyDirectory { get; }
 
+    /// <summary>Gets the directory for files that must not outlive the AppHost, such as those of drill servers.</summary>
+    public TopologyDirectory SessionDirectory { get; }
+
     public FaultPlan Faults { get; }
+
+    /// <summary>Gets the ports that clients use in place of a persistent server's own, or null if it has no fault relay.</summary>
+    public NodePorts? FaultRelayPorts { get; }
+
+    /// <summary>Gets the ports that are saved with the data, keyed by node name.</summary>
+    public IReadOnlyDictionary<string, NodePorts> AssignedPorts => _ports;
 
     /// <summary>Gets the port of the relay that forwards to the primary, or null if the topology has no relay.</summary>
     public int? RelayPort { get; }
@@ -145,13 +156,15 @@ internal sealed class TopologyPlan
     public bool IsAmong(IReadOnlySet<string> names) => names.Contains(Name) || Nodes.Any(node => names.Contains(node.Name));
 
     /// <summary>Returns the ports that a node announces. A drill server announces the ports on which it listens.</summary>
-    public NodePorts GetPorts(string node) => _ports.GetValueOrDefault(node) ?? Faults.DirectPorts[node];
+    public NodePorts GetPorts(string node) => _ports.TryGetValue(node, out var ports) ? FaultRelayPorts ?? ports : Faults.DirectPorts[node];
 
     /// <summary>Returns the directory that contains the files of a process node.</summary>
-    public TopologyDirectory GetDirectory(string node) => Faults.DrillServers.Contains(node) ? KeyDirectory : Directory;
+    public TopologyDirectory GetDirectory(string node) => Faults.DrillServers.Contains(node) ? SessionDirectory : Directory;
 
-    /// <summary>Returns the host name at which forwarders reach a container node.</summary>
-    public string GetNodeHost(string node) => AnnounceAddresses.GetNodeHost(GetPorts(node).Port);
+    /// <summary>Returns the host name at which forwarders and drill servers reach a container node.</summary>
+    /// <remarks>A persistent server has no forwarder, so it has only the network alias that Aspire gives every container.</remarks>
+    public string GetNodeHost(string node) =>
+        FaultRelayPorts is not null && _ports.ContainsKey(node) ? node : AnnounceAddresses.GetNodeHost(GetPorts(node).Port);
 
     /// <summary>Returns the ports on which a node listens.</summary>
     public NodePorts GetDirectPorts(string node) => Faults.DirectPorts.GetValueOrDefault(node) ?? _ports[node];

@@ -46,7 +46,7 @@ internal static class TopologyStartup
                 node.Annotations.Insert(0, ConfigurationFiles(node, topology));
             }
 
-            if (plan.IsPersistent)
+            if (plan.IsPersistent && plan.Nodes.Contains(node))
             {
                 node.Annotations.Insert(0, new EnvironmentCallbackAnnotation(async context =>
                     context.EnvironmentVariables[FingerprintVariable] =

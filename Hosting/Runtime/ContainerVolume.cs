@@ -24,6 +24,11 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     public static string? FindRunningContainer(string name) => Run("ps", "--format", "{{.Names}}", "--filter", $"volume={name}")
         .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault();
 
+    /// <summary>Returns the names of the running and stopped containers that match a filter such as <c>volume=data</c>.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public static string[] ListContainers(string filter) =>
+        Run("ps", "--all", "--format", "{{.Names}}", "--filter", filter).Split('\n', StringSplitOptions.TrimEntries);
+
     /// <summary>Reads a file from the newest running or stopped container that has the volume or directory mounted.</summary>
     /// <returns>The lines of the file, or an empty array if there is no such container.</returns>
     /// <inheritdoc cref="Exists"/>
@@ -61,7 +66,9 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <inheritdoc cref="Exists"/>
     public void CopyFrom(string directory) => WithContainer(container => Run("cp", directory, $"{container}:{MountPath}"));
 
-    private static string Run(params string[] arguments)
+    /// <summary>Runs a command of the container runtime, and returns its output.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public static string Run(params string[] arguments)
     {
         var command = Machine.ContainerRuntime.Command;
         var result = ProcessRunner.Run(CommandTimeout, command, arguments);

@@ -71,6 +71,7 @@ internal sealed class DrillServers(RunningTopology topology)
             await settings.SaveAsync(command => ExecuteAsync(server.Name, command, cancellationToken)).ConfigureAwait(false);
         }
 
+        await (Plan.IsPersistent ? SkipSyncDelayAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
         await ReplicateAsync(Plan.DrillServers[0].Name, Plan.DataNodes[0].Name, cancellationToken).ConfigureAwait(false);
     }
 
@@ -143,6 +144,20 @@ internal sealed class DrillServers(RunningTopology topology)
         {
             await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
             return await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Makes a persistent server send its data at once. Adding the setting to its file would restart the server.</summary>
+    private async Task SkipSyncDelayAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var command = RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0");
+            await ExecuteAsync(Plan.DataNodes[0].Name, command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisException)
+        {
+            // Each copy then takes five seconds longer.
         }
     }
 
