@@ -72,6 +72,7 @@ interface DrillReport {
   resources: DrillResource[];
   results: DrillResult[];
   causes: DrillCause[];
+  coverage: string[];
   warnings: string[];
   path?: string;
 }
@@ -84,6 +85,7 @@ interface DrillResult {
   evidence: string[];
   cause?: string;
   isAccepted: boolean;
+  isUncovered: boolean;
   findings: DrillFinding[];
   impact?: DrillImpact;
 }

@@ -47,6 +47,12 @@ const drawOutcomeIcon = outcome => icon(outcome === 'running' ? 'busy' : severit
 
 /** @param {DrillResult} result */
 function drawOutcome(result) {
+  if (result.isUncovered) {
+    return [
+      html('span', { class: 'pill neutral' }, 'Not covered'),
+      result.impact?.isAffected && html('small', { class: 'muted' }, describeImpact(result)),
+    ];
+  }
   if (result.outcome === 'passed' && result.impact?.isAffected) {
     return [
       html('span', { class: 'pill affected' }, icon('affected'), describeImpact(result)),
@@ -153,18 +159,29 @@ function drawCause({ id, title, advice, code }, results) {
 const drawNotes = (title, items) =>
   items.length > 0 && html('section', { class: 'drill-notes' }, html('h2', {}, title), html('ul', {}, items));
 
+/** Determines whether the drill ended before its first scenario, as it can at the coverage check. @param {DrillResult[]} results */
+const hasNoResults = results => results.every(one => one.outcome === 'inconclusive' && `${one.evidence}` === 'The drill ended early.');
+
+/** @param {DrillResult[]} results */
+const drawUndecided = results => [...Map.groupBy(results, one => `${one.resource} ${one.evidence}`).values()]
+  .map(same => drawEntry(`${same[0].resource} (${same.map(result => result.scenario).join(', ')})`, same[0].evidence));
+
 /** @param {DrillReport} report */
-function drawDetails({ scenarios, resources, results, causes, warnings, path }) {
-  const undecided = Map.groupBy(results.filter(one => one.outcome === 'inconclusive'), one => `${one.resource} ${one.evidence}`);
-  return [
+function drawDetails({ scenarios, resources, results, causes, coverage, warnings, path }) {
+  const notes = [
+    drawNotes('Coverage', coverage.map(line => html('li', {}, line))),
+    drawNotes('Warnings', warnings.filter(line => !coverage.includes(line)).map(line => html('li', {}, line))),
+  ];
+  const saved = path && html('p', { class: 'muted' }, 'Saved as ', html('code', {}, path));
+  return hasNoResults(results) ? [notes, saved] : [
     causes.map(cause => drawCause(cause, results)),
-    drawNotes('No verdict', [...undecided.values()].map(same =>
-      drawEntry(`${same[0].resource} (${same.map(result => result.scenario).join(', ')})`, same[0].evidence))),
-    drawNotes('Warnings', warnings.map(warning => html('li', {}, warning))),
+    drawNotes('No verdict', drawUndecided(results.filter(one => one.outcome === 'inconclusive' && !one.isUncovered))),
+    drawNotes('Not covered', drawUndecided(results.filter(one => one.isUncovered))),
+    notes,
     drawNotes('Skipped', scenarios.flatMap(({ name, skipReason }) => (skipReason ? [drawEntry(name, [skipReason])] : []))),
     drawNotes('Watched', resources.flatMap(({ name, watched }) => (watched.length > 0 ? [drawEntry(name, [watched.join(', ')])] : []))),
     drawNotes('Not watched', resources.filter(one => one.unwatched.length > 0).map(one => drawEntry(one.name, one.unwatched))),
-    path && html('p', { class: 'muted' }, 'Saved as ', html('code', {}, path)),
+    saved,
   ];
 }
 
@@ -183,7 +200,8 @@ export function createDrillView(parent) {
   const table = html('table', {}, html('caption', { class: 'muted' }, hint), html('thead', {}, headings), rows);
   const selection = html('section', { id: 'drill-selection', 'aria-label': 'Selected result' });
   const details = html('div', { class: 'drill-details' });
-  parent.replaceChildren(summary, html('div', { class: 'drill-grid', role: 'region', 'aria-label': 'Results' }, table), selection, details);
+  const grid = html('div', { class: 'drill-grid', role: 'region', 'aria-label': 'Results' }, table);
+  parent.replaceChildren(summary, grid, selection, details);
 
   /** @type {DrillReport} */
   let current;
@@ -225,7 +243,8 @@ export function createDrillView(parent) {
       html('th', { scope: 'col' }, 'Resource'),
       columns.map(({ name, description }) => html('th', { scope: 'col', title: description }, name)));
     syncList(rows, resources.map(resource => ({ ...resource, cells: getCells(resource.name) })), createRow);
-    setChildren(selection, selected && drawSelection(report, selected));
+    grid.hidden = hasNoResults(results);
+    setChildren(selection, !grid.hidden && selected && drawSelection(report, selected));
     setChildren(details, drawDetails(report));
   }
 

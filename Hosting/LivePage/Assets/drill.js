@@ -18,6 +18,9 @@ const isRunning = drill => drill?.report?.outcome === 'running';
 
 const getSelected = () => drills.find(drill => drill.name === topology.value);
 
+/** Returns undefined for an empty or cleared field, so that the AppHost's option applies. @param {HTMLInputElement} input */
+const getValue = ({ type, checked, value }) => (type === 'checkbox' ? checked && 'true' : value.trim()) || undefined;
+
 /** @param {string | null} message */
 function showError(message) {
   setChildren(byId('drill-error'), message);
@@ -51,7 +54,7 @@ export function showDrills(views) {
 form.addEventListener('submit', event => {
   event.preventDefault();
   const path = `drills/${encodeURIComponent(topology.value)}`;
-  const options = Object.fromEntries(inputs.map(({ name, value }) => [name, value.trim() || undefined]));
+  const options = Object.fromEntries(inputs.map(input => [input.name, getValue(input)]));
   showError(null);
   (isRunning(getSelected()) ? request('DELETE', path) : request('POST', path, { scenarios: scenarios.value, ...options }))
     .catch(error => showError(error.message));
