@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 
-/// <summary>Reaches the user's terminal when the Aspire CLI runs the AppHost, because the CLI sends the AppHost's output to a log.</summary>
+/// <summary>Reaches the user's terminal under the Aspire CLI, which sends the AppHost's own output to a log file.</summary>
 internal static class CliOutput
 {
     private const string ProcessSetting = "ASPIRE_CLI_PID";

@@ -32,7 +32,7 @@ internal static class CommandRegistration
         var line = process.ExitOnError(() => builder.ExecutionContext.IsRunMode
             ? DrillCommandLine.Parse(args)
             : throw new DistributedApplicationException("A drill runs the application, so it can't be combined with publishing."));
-        RestoreSettings(builder.Configuration, args, line, console);
+        builder.Configuration.AddInMemoryCollection(process.ExitOnError(line.FindLostSettings));
         builder.Configuration[InteractivitySetting] = bool.FalseString;
         builder.Services.AddSingleton(process);
         builder.Services.AddSingleton<IHostLifetime>(services => new DrillLifetime(services, process, () =>
@@ -42,17 +42,5 @@ internal static class CommandRegistration
         // The last matching rule wins, so the Logging:Console:LogLevel settings still apply.
         builder.Services.PostConfigure<LoggerFilterOptions>(filters =>
             filters.Rules.Insert(0, new("Console", categoryName: null, LogLevel.None, filter: null)));
-    }
-
-    /// <summary>Adds the settings that .NET has mistaken for the value of a preceding switch, such as <c>--discover</c>.</summary>
-    private static void RestoreSettings(IConfigurationBuilder configuration, string[] args, DrillCommandLine line, DrillConsole console)
-    {
-        static IConfiguration Read(IEnumerable<string> arguments) => new ConfigurationBuilder().AddCommandLine([.. arguments]).Build();
-        var read = Read(args);
-        foreach (var setting in Read(line.HostArguments).AsEnumerable().Where(one => one.Value is not null && read[one.Key] != one.Value))
-        {
-            configuration.AddInMemoryCollection([setting]);
-            console.Announce($"If your AppHost reads {setting.Key} before it adds Redis, put that argument before --drill.");
-        }
     }
 }

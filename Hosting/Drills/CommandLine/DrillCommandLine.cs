@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Configuration;
+
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 
 /// <summary>Parses a command line that has <c>--drill</c>, and separates the drill's options from the AppHost's own arguments.</summary>
@@ -6,8 +8,14 @@ internal sealed class DrillCommandLine
     /// <summary>The time that the application has to start. The default leaves time to pull images.</summary>
     private static readonly (TimeSpan Default, TimeSpan Max) StartTime = (TimeSpan.FromMinutes(5), TimeSpan.FromHours(1));
 
+    /// <summary>The sections of the configuration that Aspire reads only after the application has been built.</summary>
+    private static readonly string[] LateSections = ["Parameters", "ConnectionStrings", "Logging", "DcpPublisher"];
+
+    private readonly string[] _args;
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly List<string> _hostArguments = [];
+
+    private DrillCommandLine(string[] args) => _args = args;
 
     /// <summary>Gets the name of the Redis resource, or null if it was omitted.</summary>
     public string? Resource => _values.GetValueOrDefault(OptionNames.Drill) is { Length: > 0 } name ? name : null;
@@ -27,9 +35,9 @@ internal sealed class DrillCommandLine
 
     /// <summary>Parses the arguments and validates their values.</summary>
     /// <exception cref="DistributedApplicationException">An argument is invalid.</exception>
-    public static DrillCommandLine Parse(IEnumerable<string> args)
+    public static DrillCommandLine Parse(string[] args)
     {
-        var line = new DrillCommandLine();
+        var line = new DrillCommandLine(args);
         var rest = new Queue<string>(args.Where(one => one != "--"));
         while (rest.TryDequeue(out var argument))
         {
@@ -41,6 +49,19 @@ internal sealed class DrillCommandLine
         DrillArguments.Apply(OptionNames.StartTimeout, timeout, "a time from 1s to 60m, such as 10m", text => line.StartTimeout =
             DrillArguments.ParseTime(text) is { TotalSeconds: >= 1 } time && time <= StartTime.Max ? time : throw new FormatException());
         return line;
+    }
+
+    /// <summary>Returns the settings that .NET has mistaken for the value of a preceding switch, such as <c>--discover</c>.</summary>
+    /// <exception cref="DistributedApplicationException">The AppHost may already have tried to read such a setting.</exception>
+    public List<KeyValuePair<string, string?>> FindLostSettings()
+    {
+        static IConfiguration Load(string[] args) => new ConfigurationBuilder().AddCommandLine(args).Build();
+        var loaded = Load(_args);
+        var lost = Load([.. _hostArguments]).AsEnumerable().Where(one => one.Value is not null && loaded[one.Key] != one.Value).ToList();
+        return lost.Find(one => !LateSections.Contains(one.Key.Split(':')[0], StringComparer.OrdinalIgnoreCase)).Key is { } key
+            ? throw new DistributedApplicationException(
+                $"Put --{key} before --drill and its options. .NET doesn't read a setting that follows an option without a value.")
+            : lost;
     }
 
     private static string? TakeIf(Queue<string> rest, Func<string, bool> isValue) =>

@@ -12,6 +12,9 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
     /// <summary>The width of the grid if the output isn't a terminal.</summary>
     private const int DefaultWidth = 100;
 
+    /// <summary>The number of lines of an unexpected exception. A longer stack trace would scroll the message off the screen.</summary>
+    private const int MaxExceptionLines = 12;
+
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
     private readonly StringBuilder _announced = new();
@@ -37,11 +40,12 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
 
     public void Write(string text) => Write(output, text);
 
-    /// <summary>Prints the message of an expected error, or all details of another exception.</summary>
+    /// <summary>Prints the message of an expected error, or the details of another exception.</summary>
     public void WriteError(Exception failure)
     {
         var cause = failure is AggregateException { InnerException: { } inner } ? inner : failure;
-        Write(errors, $"Error: {(cause is DistributedApplicationException ? cause.Message : cause.ToString())}");
+        var details = string.Join('\n', $"{cause}".Split('\n').Take(MaxExceptionLines));
+        Write(errors, $"Error: {(cause is DistributedApplicationException ? cause.Message : details)}");
     }
 
     /// <summary>Prints a report. The summary is last, where the user looks first.</summary>
@@ -52,10 +56,11 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
             // If no scenario has run, the announcements are still on the screen.
             var visible = ReportGrid.HasResults(report) ? string.Empty : _announced.ToString();
             string[] GetNew(IEnumerable<string> lines) => [.. lines.Where(line => !visible.Contains(line, StringComparison.Ordinal))];
+            var unseen = report with { Coverage = GetNew(report.Coverage), Warnings = GetNew(report.Warnings), Path = null };
             string[] parts =
             [
                 ReportGrid.Write(report, width),
-                ReportText.WriteDetails(report with { Coverage = GetNew(report.Coverage), Warnings = GetNew(report.Warnings), Path = null }),
+                ReportText.WriteDetails(unseen),
                 report.Path is null ? string.Empty : string.Join("\n  ", ReportFiles.GetPaths(report.Path).Prepend("Reports:")),
                 report.Summary,
             ];
@@ -68,7 +73,8 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
 
     public bool IsEnabled(LogLevel logLevel) => true;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         var progress = (state as IEnumerable<KeyValuePair<string, object?>>)?.FirstOrDefault(one => one.Key == "Progress").Value;
         Announce(progress as string ?? formatter(state, exception));

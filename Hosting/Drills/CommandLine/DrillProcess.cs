@@ -48,8 +48,13 @@ internal sealed class DrillProcess
     private void OnSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
+        if (!_interrupted.TrySetResult())
+        {
+            return;
+        }
+
         _console.Announce("Canceling the drill and cleaning up.");
-        if (_interrupted.TrySetResult() && Finish is null)
+        if (Finish is null)
         {
             Environment.Exit((int)DrillExitCode.Inconclusive);
         }

@@ -120,6 +120,7 @@ internal sealed class DrillSetup
                 : (one as ExecutableResource)?.WorkingDirectory);
         string[] paths = [.. projects.OfType<string>().Prepend(_userDirectory).Concat(GetAncestors(_appHostDirectory))
             .Select(directory => Path.GetFullPath(Path.Combine(directory, file)))];
-        return source with { File = Array.Find(paths, File.Exists) ?? throw new DistributedApplicationException($"{paths[0]} doesn't exist.") };
+        var found = Array.Find(paths, File.Exists) ?? throw new DistributedApplicationException($"{paths[0]} doesn't exist.");
+        return source with { File = found };
     }
 }

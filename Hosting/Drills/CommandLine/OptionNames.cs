@@ -72,9 +72,9 @@ internal static class OptionNames
         static string GetLetters(string text) => string.Concat(text.Where(char.IsLetter)).ToLowerInvariant();
         var (typed, expected) = (GetLetters(name), GetLetters(option));
         var limit = option.StartsWith("max-", StringComparison.Ordinal) ? expected["max".Length..].TrimEnd('s') : null;
+        string[] synonyms = [$"max{limit}", $"maximum{limit}", $"{limit}budget"];
         return GetEditDistance(typed, expected) <= expected.Length / LettersPerError
-            || (limit is not null && (typed.TrimEnd('s') == limit
-                || new[] { $"max{limit}", $"maximum{limit}", $"{limit}budget" }.Any(one => typed.StartsWith(one, StringComparison.Ordinal))));
+            || (limit is not null && (typed.TrimEnd('s') == limit || synonyms.Any(one => typed.StartsWith(one, StringComparison.Ordinal))));
     }
 
     private static int GetEditDistance(string from, string to)

@@ -16,6 +16,12 @@ internal sealed partial class ResourceLog(RunningTopology topology)
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ ?|\e\[[\d;]*m", RegexOptions.NonBacktracking)]
     private static partial Regex Decoration { get; }
 
+    /// <summary>Gets a pattern for a blank line, and for the lines that Aspire logs at every start.</summary>
+    [GeneratedRegex(
+        @"^(\s*$|(Finished )?waiting for resource|No custom certificate|(Executing|Successfully executed) command|\[sys\] Starting)",
+        RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex Routine { get; }
+
     [GeneratedRegex(@"(?<name>(password|pwd|key|secret|token)=)[^\s,;]+|(?<name>://)[^\s/@]*:[^\s/@]+(?<end>@)",
         RegexOptions.NonBacktracking | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Credential { get; }
@@ -40,14 +46,14 @@ internal sealed partial class ResourceLog(RunningTopology topology)
             {
                 foreach (var line in batch.SelectMany(one => Decoration.Replace(one.Content, string.Empty).Split('\n')))
                 {
-                    lines.AddRange(string.IsNullOrWhiteSpace(line) || (IsFrame(line) && IsFrame(lines.LastOrDefault())) ? [] : [line]);
+                    lines.AddRange(Routine.IsMatch(line) || (IsFrame(line) && IsFrame(lines.LastOrDefault())) ? [] : [line]);
                     lines.RemoveRange(0, Math.Max(0, lines.Count - Max.Lines));
                 }
             }
         }
-        catch (Exception failure)
+        catch (Exception)
         {
-            lines.Add($"The rest of the log couldn't be read ({failure.GetType().Name}).");
+            // The orchestrator has no log for a resource that it hasn't started, such as a parameter.
         }
 
         return lines;

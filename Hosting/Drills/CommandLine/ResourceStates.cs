@@ -43,8 +43,9 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
     private StartProblem? FindProblem(IResource resource, IResource[] path)
     {
         var instances = GetInstances(resource);
+        var missing = new StartProblem($"{resource.Name} hasn't started", resource.Name, IsFinal: false);
         var own = instances.Select(Check).OfType<StartProblem>().MaxBy(problem => problem.IsFinal)
-            ?? (instances.Length < resource.GetReplicaCount() ? new($"{resource.Name} hasn't started", resource.Name, IsFinal: false) : null);
+            ?? (instances.Length < resource.GetReplicaCount() ? missing : null);
         if (own is null || path.Contains(resource) || instances.Any(HasRun))
         {
             return own;
@@ -61,7 +62,8 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
     }
 
     private StartProblem? FindProblem(WaitAnnotation wait, IResource[] path) => FindProblem(wait.Resource, path)
-        ?? GetInstances(wait.Resource).Where(one => NodeStates.HasExited(one.Snapshot.State?.Text) != (wait.WaitType == WaitType.WaitForCompletion))
+        ?? GetInstances(wait.Resource)
+            .Where(one => NodeStates.HasExited(one.Snapshot.State?.Text) != (wait.WaitType == WaitType.WaitForCompletion))
             .Select(one => new StartProblem(
                 $"{one.Resource.Name} {(wait.WaitType == WaitType.WaitForCompletion ? "hasn't finished" : "has exited")}",
                 one.ResourceId,
@@ -77,7 +79,8 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
                 snapshot.HealthStatus == HealthStatus.Healthy ? null : Create($"isn't healthy{DescribeHealth(snapshot)}", isFinal: false),
             _ when state == KnownResourceStates.ValueMissing =>
                 Create($"has no value. Set Parameters:{resource.Name} in the AppHost's configuration", isFinal: true),
-            _ when state == KnownResourceStates.RuntimeUnhealthy => Create("needs a container runtime. Start Docker or Podman", isFinal: true),
+            _ when state == KnownResourceStates.RuntimeUnhealthy =>
+                Create("needs a container runtime. Start Docker or Podman", isFinal: true),
             _ when state == KnownResourceStates.FailedToStart => Create("failed to start", isFinal: true),
             _ when NodeStates.HasExited(state) => snapshot.ExitCode is not { } code ? Create("has exited", isFinal: false)
                 : code == GetExpectedExitCode(resource) ? null

@@ -28,7 +28,8 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
     /// <summary>The names of the resources that each app refers to.</summary>
     private readonly Dictionary<IResource, HashSet<string>> _references = setup.Slot.Topology.Services.Model.Resources
         .Where(ResourceStates.IsAutomaticApp).ToDictionary(app => app, app => app.Annotations.OfType<ResourceRelationshipAnnotation>()
-            .SelectMany(one => new[] { one.Resource.Name, (one.Resource as IResourceWithParent)?.Parent.Name }).OfType<string>().ToHashSet());
+            .SelectMany(one => new[] { one.Resource.Name, (one.Resource as IResourceWithParent)?.Parent.Name })
+            .OfType<string>().ToHashSet());
 
     private RunningTopology Topology => setup.Slot.Topology;
 
