@@ -1,0 +1,90 @@
+using System.Diagnostics;
+using System.Text;
+using TestServers;
+
+namespace Hosting.Tests.Drills;
+
+/// <summary>Runs <c>tests/apps/Orders.AppHost</c> with <c>--drill</c>, in its project's directory as <c>dotnet run</c> does.</summary>
+public sealed class StandaloneDrillTests : IDisposable
+{
+    private const string ShortDrill = "--requests Api.http --scenarios outage --outage 3s --baseline 4s --report-directory reports";
+
+    private readonly TemporaryDirectory _shell = new();
+
+    [Theory]
+    [InlineData("cash", "one of: cache")]
+    [InlineData("--requests Missing.http", "Missing.http doesn't exist")]
+    [InlineData("cache --operation publish", "publishing")]
+    public async Task A_bad_argument_exits_with_3_before_anything_starts(string arguments, string advice)
+    {
+        var output = await RunAsync(3, $"--drill {arguments}");
+
+        Message.Names(output, advice);
+        Assert.DoesNotContain("Starting", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_pass_exits_with_0_despite_a_finished_job_and_an_unrelated_failure()
+    {
+        var output = await RunAsync(0, $"--drill {ShortDrill}", worker: "true");
+
+        Message.Names(output, "unrelated exited with code 1", "Running outage", "Recovered in", FindReport("*.md"), FindReport("*.xml"));
+        Assert.DoesNotContain("info:", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_finding_exits_with_1() =>
+        Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms"), "FAILED", "budget");
+
+    [Theory]
+    [Trait("Duration", "Long")]
+    [InlineData("echo $ConnectionStrings__cache; exit 4", "password=***")]
+    [InlineData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
+    [InlineData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
+    public async Task An_app_that_crashes_before_the_first_fault_exits_with_3(string worker, string reason) =>
+        Message.Names(await RunAsync(3, $"--drill {ShortDrill}", worker), "worker exited", reason);
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_signal_ends_the_fault_and_exits_with_2()
+    {
+        Message.Names(await RunAsync(2, $"--drill {ShortDrill}", signalAt: "Running outage"), "was canceled");
+        Message.Names(await File.ReadAllTextAsync(FindReport("*.xml")), "<error");
+    }
+
+    public void Dispose() => _shell.Dispose();
+
+    private string FindReport(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(_shell.Path, "reports"), pattern));
+
+    private async Task<string> RunAsync(int exitCode, string arguments, string? worker = null, string? signalAt = null)
+    {
+        await File.WriteAllTextAsync(Path.Combine(_shell.Path, "Api.http"), "GET http://localhost/orders");
+        var project = Path.GetDirectoryName(new Projects.Orders_AppHost().ProjectPath)!;
+        var build = new DirectoryInfo(AppContext.BaseDirectory);
+        var assembly = Path.Combine(project, "bin", build.Parent!.Name, build.Name, "Orders.AppHost.dll");
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [assembly, .. arguments.Split(' ')])
+        {
+            WorkingDirectory = project,
+            Environment = { ["PWD"] = _shell.Path, ["SHELL_DIRECTORY"] = _shell.Path, ["Worker"] = worker },
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        await using var killing = timeout.Token.Register(process.Kill);
+        var (output, errors) = (new StringBuilder(), process.StandardError.ReadToEndAsync(timeout.Token));
+        while (await process.StandardOutput.ReadLineAsync(timeout.Token) is { } line)
+        {
+            output.AppendLine(line);
+            if (signalAt is not null && line.Contains(signalAt, StringComparison.Ordinal))
+            {
+                Process.Start("sh", ["-c", $"kill {process.Id}"]).Dispose();
+            }
+        }
+
+        await process.WaitForExitAsync(timeout.Token);
+        output.Append(await errors);
+        Assert.True(process.ExitCode == exitCode, $"The exit code is {process.ExitCode}.\n{output}");
+        return $"{output}";
+    }
+}

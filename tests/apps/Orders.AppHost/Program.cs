@@ -1,0 +1,18 @@
+// An AppHost for the tests of --drill. Its settings add resources that get in the way.
+var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
+
+var cache = builder.AddRedis("cache").WithFaultInjection();
+cache.AsTopology().WithRuntime(RedisRuntime.Process);
+builder.AddProject<Projects.Orders>("api").WithHttpEndpoint().WithReference(cache).WaitFor(cache);
+builder.AddExecutable("manual", "false", ".").WithReference(cache).WithExplicitStart();
+builder.AddExecutable("unrelated", "false", ".");
+
+if (builder.Configuration["Worker"] is { } script)
+{
+    builder.AddExecutable("worker", "sh", ".", "-c", script).WithReference(cache).WaitFor(cache);
+}
+
+await builder.Build().RunAsync();
+
+// The drill's exit code must override this one.
+return 0;
