@@ -49,7 +49,9 @@ internal static class DeveloperTrust
             }
             else if (client.PrimaryHandler is HttpClientHandler handler)
             {
+#pragma warning disable MA0039 // The only addition to the default validation is a certificate from the user's own store.
                 handler.ServerCertificateCustomValidationCallback ??= IsTrusted;
+#pragma warning restore MA0039
             }
         }));
 

@@ -32,6 +32,9 @@ internal sealed class DrillSetup
     /// <summary>Gets the resources that the listed requests name.</summary>
     public IReadOnlyList<IResource> Targets { get; }
 
+    /// <summary>Gets the names of the listed jobs. Those that the AppHost lists are included once the drill has begun.</summary>
+    public IReadOnlyList<string> Jobs { get; private set; } = [];
+
     private IEnumerable<IResource> Resources => Slot.Topology.Services.Model.Resources;
 
     /// <summary>Applies the command line to the options that the AppHost has set.</summary>
@@ -39,6 +42,7 @@ internal sealed class DrillSetup
     {
         var first = options.Requests.Count;
         Line.Arguments.ApplyTo(options);
+        Jobs = [.. options.Jobs];
         options.IsStandalone = true;
         options.ReportDirectory = Line.ReportDirectory is { } path ? Path.GetFullPath(path, _userDirectory) : options.ReportDirectory;
         for (var index = first; index < options.Requests.Count; index++)
@@ -90,9 +94,9 @@ internal sealed class DrillSetup
             throw new DistributedApplicationException($"No selected scenario applies to {plan.Name}. {string.Join(' ', reasons)}");
         }
 
-        foreach (var accepted in options.Accepted.Where(one => one.Resource != Apps.DrilledApp.CallbackName))
+        foreach (var name in options.Accepted.Select(one => one.Resource).Except([Apps.DrilledApp.CallbackName]).Concat(Jobs))
         {
-            _ = FindResource(accepted.Resource);
+            _ = FindResource(name);
         }
 
         if (options.ReportDirectory is { } directory)

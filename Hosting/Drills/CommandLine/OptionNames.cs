@@ -41,7 +41,7 @@ internal static class OptionNames
 
     public static DrillInput? Find(string key) => Array.Find(All, one => key.Equals($"--{one.Name}", StringComparison.OrdinalIgnoreCase));
 
-    public static bool IsList(string name) => name is "requests" or "scenarios" or "accept" or "delete-keys";
+    public static bool IsList(string name) => name is "requests" or "scenarios" or "accept" or "delete-keys" or "jobs";
 
     /// <summary>Throws if an unknown argument resembles an option, or follows <c>--drill</c> and doesn't look like a setting.</summary>
     /// <param name="key">The argument, up to any equals sign.</param>

@@ -30,6 +30,10 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
     /// <summary>Returns the reason that a resource isn't ready, or null if all its replicas are healthy or have completed.</summary>
     public StartProblem? FindProblem(IResource resource) => FindProblem(resource, []);
 
+    /// <summary>Returns another resource's wait for a job to complete, or null if there is none.</summary>
+    public WaitAnnotation? FindCompletionWait(IResource job) => resources.SelectMany(one => one.Annotations.OfType<WaitAnnotation>())
+        .FirstOrDefault(wait => wait.WaitType == WaitType.WaitForCompletion && wait.Resource == job);
+
     private static bool IsManual(IResource resource) =>
         resource is not IRedisNodeResource && resource.HasAnnotationOfType<ExplicitStartupAnnotation>();
 
@@ -83,14 +87,11 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
                 Create("needs a container runtime. Start Docker or Podman", isFinal: true),
             _ when state == KnownResourceStates.FailedToStart => Create("failed to start", isFinal: true),
             _ when NodeStates.HasExited(state) => snapshot.ExitCode is not { } code ? Create("has exited", isFinal: false)
-                : code == GetExpectedExitCode(resource) ? null
+                : code == (FindCompletionWait(resource)?.ExitCode ?? 0) ? null
                 : Create($"exited with code {code}", isFinal: true),
             _ when state == KnownResourceStates.NotStarted && IsManual(resource) =>
                 Create("starts only on request. Remove its WithExplicitStart() for the drill", isFinal: true),
             _ => Create("hasn't started", isFinal: false),
         };
     }
-
-    private int GetExpectedExitCode(IResource job) => resources.SelectMany(one => one.Annotations.OfType<WaitAnnotation>())
-        .FirstOrDefault(wait => wait.WaitType == WaitType.WaitForCompletion && wait.Resource == job)?.ExitCode ?? 0;
 }

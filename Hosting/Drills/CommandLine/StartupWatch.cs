@@ -64,7 +64,7 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
             isLast = await Task.WhenAny(drill, Task.Delay(PollInterval, Time)).ConfigureAwait(false) == drill;
             foreach (var app in Required.Where(CanHaveCrashed))
             {
-                var problem = _states.FindProblem(app) ?? await FindCrashedWorkerAsync(app).ConfigureAwait(false);
+                var problem = _states.FindProblem(app) ?? await FindHandledCrashAsync(app).ConfigureAwait(false);
                 if (problem is { IsFinal: true } && CanHaveCrashed(app))
                 {
                     return await _log.ExplainAsync(problem).ConfigureAwait(false);
@@ -80,7 +80,8 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
         && (setup.Slot.Apps.FirstOrDefault(app => app.Resource == resource) is not { } drilled
             || (drilled.HasEnded && setup.Slot.Report?.Results.All(result => result.Outcome == DrillOutcome.Pending) == true));
 
-    private async Task<StartProblem?> FindCrashedWorkerAsync(IResource app)
+    /// <summary>Distinguishes an app that has caught a fatal error and exited with 0 from a job that has completed.</summary>
+    private async Task<StartProblem?> FindHandledCrashAsync(IResource app)
     {
         foreach (var id in _states.GetInstances(app).Where(one => NodeStates.HasExited(one.Snapshot.State?.Text))
             .Select(one => one.ResourceId).Where(_completed.Add))
@@ -88,6 +89,12 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
             if ((await _log.ReadAsync(id).ConfigureAwait(false)).Any(line => line.Contains(CrashedWorker, StringComparison.Ordinal)))
             {
                 return new($"{app.Name} exited, because a background service failed", id, IsFinal: true);
+            }
+
+            if (app.HasAnnotationOfType<EndpointAnnotation>() && _states.FindCompletionWait(app) is null
+                && !setup.Jobs.Contains(app.Name, StringComparer.OrdinalIgnoreCase))
+            {
+                return new($"{app.Name} exited, although it has an endpoint. If it runs once, pass --jobs {app.Name}", id, IsFinal: true);
             }
         }
 

@@ -26,7 +26,7 @@ public sealed class StandaloneDrillTests : IDisposable
     [Fact]
     public async Task A_pass_exits_with_0_despite_a_finished_job_and_an_unrelated_failure()
     {
-        var output = await RunAsync(0, $"--drill {ShortDrill}", worker: "true");
+        var output = await RunAsync(0, $"--drill {ShortDrill} --jobs worker", worker: "true");
 
         Message.Names(output, "unrelated exited with code 1", "Running outage", "Recovered in", FindReport("*.md"), FindReport("*.xml"));
         Assert.DoesNotContain("info:", output, StringComparison.Ordinal);
@@ -40,6 +40,7 @@ public sealed class StandaloneDrillTests : IDisposable
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("echo $ConnectionStrings__cache; exit 4", "password=***")]
+    [InlineData("true", "--jobs worker")]
     [InlineData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
     [InlineData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
     public async Task An_app_that_crashes_before_the_first_fault_exits_with_3(string worker, string reason) =>

@@ -9,7 +9,7 @@ builder.AddExecutable("unrelated", "false", ".");
 
 if (builder.Configuration["Worker"] is { } script)
 {
-    builder.AddExecutable("worker", "sh", ".", "-c", script).WithReference(cache).WaitFor(cache);
+    builder.AddExecutable("worker", "sh", ".", "-c", script).WithEndpoint(name: "tcp").WithReference(cache).WaitFor(cache);
 }
 
 await builder.Build().RunAsync();
