@@ -104,7 +104,7 @@ public sealed class Browser : IAsyncDisposable
         return page;
     }
 
-    private static string FindChromium() =>
+    public static string FindChromium() =>
         new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }.FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("Chromium wasn't found. Run 'apt-get install chromium' or ./test to install it.");
 }
