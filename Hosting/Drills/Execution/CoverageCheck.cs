@@ -57,7 +57,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
         where visit.NeedsLogin || visit.Status is null or "429" or ['5', _, _] || (visit.Route is not null && !visit.IsSuccess)
         select new RequestReach(visit.Site.Name, visit.Request.Label, visit.NeedsLogin ? ReachKind.NeedsLogin : ReachKind.Fails)
         {
-            Status = visit.Status ?? "gets no response",
+            Status = visit.Status ?? RequestResult.NoResponse,
         };
 
     private CoverageFacts Describe(RequestSurvey survey, bool discovers)

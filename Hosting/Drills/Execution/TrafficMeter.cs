@@ -61,7 +61,8 @@ internal sealed class TrafficMeter(DrillSession session)
                    new(app.Name, label, ReachKind.Unmeasured) { Signals = first },
                    own.ConvertAll(round => new RequestRound(round.Result, round.Busy.Commands, round.Idle.Commands)),
                    Background)
-               let needsLogin = loop.Traffic is SingleRequest { NeedsLogin: true } || reach.Status is "401" or "403"
+               let needsLogin = loop.Traffic is SingleRequest { NeedsLogin: true }
+                   || reach.Status is "401" or "403" or RequestResult.NeedsLogin
                select new Measurement(
                    needsLogin ? reach with { Kind = ReachKind.NeedsLogin } : reach, GetCost(own.FindAll(round => round.Result.IsSuccess))),
         ];

@@ -15,7 +15,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
 
     /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
-    public string? Obstacle => !WatchesRedis ? "there was nothing to watch"
+    public string? Obstacle => BrokenJourneys.FirstOrDefault() is { } broken ? $"a journey fails without a fault: {broken}"
+        : !WatchesRedis ? "there was nothing to watch"
         : options.HasBudget && Apps.All(app => app.Requests.Count == 0) ? "it has a budget, but no request to measure"
         : !options.IsStandalone ? null
         : HasOnlyFailures ? "none of its requests succeeds"
@@ -38,6 +39,16 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
     private IReadOnlyList<AppTimeline> Apps => judge.Timeline.Apps;
 
     private DrillScenario[] WriteScenarios => [.. scenarios.Where(one => one.Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites))];
+
+    /// <summary>Gets the sign-ins and expectations that fail in the baseline. A pass without them would mislead their author.</summary>
+    private IEnumerable<string> BrokenJourneys =>
+        from app in Apps
+        let baseline = judge.GetBaseline(app)
+        from label in app.Requests.Keys
+        from result in baseline.First.GetRequests(label)
+        where result.Status == RequestResult.Stale || (baseline.FailingRequests.ContainsKey(label)
+            && (result.Status == RequestResult.LacksText || result is { LacksSession: true, Status: not RequestResult.NeedsLogin }))
+        select $"{label} {result.Status}";
 
     /// <summary>Gets a value indicating whether a login or a memory tier hides all use of Redis except for a backplane.</summary>
     private bool IsHidden => options.Discover != false && Apps.All(app => !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsWork))
@@ -74,6 +85,11 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             yield return $"Correct or remove the requests to {app.Name} that fail without a fault, or check its console log.";
         }
 
+        if (BrokenJourneys.Any(one => one.EndsWith(RequestResult.Stale, StringComparison.Ordinal)))
+        {
+            yield return "Invalidate the cached value when it's written, or remove the @expect if a delay is intended.";
+        }
+
         if (GetCacheStep() is { } step)
         {
             yield return step;
@@ -101,7 +117,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             yield return "To drill only the subscriptions, add --discover false.";
         }
 
-        if (Apps.Any(app => app.UsesRedis && app.Requests.Count == 0 && !judge.GetBaseline(app).WatchesRedis))
+        if (Apps.Any(app => app.UsesRedis && !facts.Requests.Any(one => one.App == app.Name) && !judge.GetBaseline(app).WatchesRedis))
         {
             yield return "For scheduled work, set a baseline of more than twice its interval, as in --baseline 2m.";
         }

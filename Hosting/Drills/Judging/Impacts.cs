@@ -105,7 +105,9 @@ internal static class Impacts
             var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"
                 : $"{request.Failed} of {sent} failed{(request.Slow > 0 ? $", and {request.Slow} {were} slow" : null)}";
             yield return $"{request.Request}: {counts}. The slowest took {Units.Time(request.MaxMilliseconds / 1000.0)}, "
-                + $"against {Units.Time(request.BaselineMilliseconds / 1000.0)} normally.";
+                + $"against {Units.Time(request.BaselineMilliseconds / 1000.0)} normally."
+                + Mention(request, RequestResult.SignedOut, " The user was signed out.")
+                + Mention(request, RequestResult.Stale, " The user saw stale data.");
         }
 
         if (!requests.Any(request => request.IsAffected))
@@ -121,6 +123,9 @@ internal static class Impacts
             yield return $"{health.Failed} of {Units.Count(health.Sent, "health check")} failed.";
         }
     }
+
+    private static string? Mention(DrillRequestImpact request, string status, string sentence) =>
+        request.Points.Any(point => point.Status == status) ? sentence : null;
 
     private static IEnumerable<DrillWorkPoint> CountWork(Trial trial)
     {

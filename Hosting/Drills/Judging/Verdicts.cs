@@ -93,6 +93,11 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
             findings.Add(new(Budgets.Exceeded, "exceeded its budget", excesses));
         }
 
+        if (tries.SelectMany(one => StaleReads.Find(one.Trial)).Distinct().ToArray() is [_, ..] stale)
+        {
+            findings.Add(new(StaleReads.Cause, "served stale data", stale));
+        }
+
         string[] doubts =
         [
             .. tries.SelectMany(one => GetDoubts(one, obstacles[one], isLast: one == tries[^1])),

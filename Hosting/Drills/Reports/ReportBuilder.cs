@@ -53,6 +53,9 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
     /// <summary>Returns sentences that qualify a verdict, each with a leading space.</summary>
     private string DescribeGaps(DrillResult[] results) =>
         (results.Count(one => one.IsUncovered) is > 0 and var count ? $" Not covered: {count} of {results.Length} results." : null)
+        + (Apps.Where(_ => judge.HasBaseline).Sum(app => judge.GetBaseline(app).FailingRequests.Count) is > 0 and var failing
+            ? $" Not judged: {Units.Count(failing, "request")} that failed without a fault."
+            : null)
         + (Apps.All(app => app.Requests.Count == 0) ? " It sent no requests, so the impact on users is unknown." : null);
 
     /// <summary>Combines the advice for apps in different languages that have the same cause.</summary>

@@ -53,6 +53,7 @@ public sealed class CoverageTests
         Message.Names(Advise(Reader, cached, DrillScenario.FullMemory), "only writes", "Next step", "--delete-keys \"order:*\"");
         Message.Names(Advise(subscriber, hybrid, DrillScenario.Outage), "subscriptions", "--no-local-cache --delete-keys \"order:*\"");
         Message.Names(Advise(new() { Status = "302" }, login, DrillScenario.Outage), "none of its requests", "signs in");
+        Message.Names(Advise(new() { Status = RequestResult.Stale }, cached, DrillScenario.Outage), "a journey fails", "Invalidate");
         Assert.DoesNotContain("--delete-keys", Advise(Reader, cached with { IsCopy = false }, DrillScenario.FullMemory));
     }
 

@@ -1,11 +1,24 @@
 using System.Text.Json;
 using RedisTopologies;
 using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace Hosting.Tests.Drills;
 
 public sealed class ImpactTests
 {
+    [Theory]
+    [InlineData(RequestResult.SignedOut, 1, "was signed out", null)]
+    [InlineData(RequestResult.Stale, -2, "saw stale data", null)]
+    [InlineData(RequestResult.Stale, 1, "saw stale data", "stale-data")]
+    public void A_journey_has_a_finding_if_one_read_is_stale_after_the_fault(string status, double at, string impact, string? cause)
+    {
+        var result = new SimulatedDrill().Trial(time => time == at ? new() { Status = status } : new()).Result;
+
+        Assert.Equal((cause is null ? DrillOutcome.Passed : DrillOutcome.Failed, cause), (result.Outcome, result.Cause));
+        Assert.Contains(impact, result.Impact!.Summary[0]);
+    }
+
     private readonly SimulatedDrill _drill = new SimulatedDrill()
         .Trial(time => new() { Status = time is -4 or -3 ? "500" : "200", Latency = time == -2 ? 1.5 : 0.01 });
 
