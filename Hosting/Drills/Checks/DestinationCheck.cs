@@ -20,6 +20,9 @@ internal static class DestinationCheck
         var (baseline, recent) = (trial.Baseline, trial.Recent);
         var databases = baseline.Runs.SelectMany(run => run.Signals).Where(signal => signal.Pattern is null).ToHashSet();
         var added = recent.Signals.Where(signal => !baseline.Runs.Any(run => run.Has(signal))).ToArray();
+
+        // A journey that keeps signing in uses other keys than its requests do.
+        var isSigningIn = baseline.Requests.Keys.SelectMany(recent.GetRequests).Any(result => result.LacksSession);
         foreach (var signal in baseline.Watched)
         {
             // Some of a pool's connections may be in the wrong database while the others are in the right one.
@@ -30,7 +33,8 @@ internal static class DestinationCheck
             }
 
             // A name can contain an ID that changes with each start.
-            if (!trial.HasRestarted && trial.Before.Has(signal) && !recent.Has(signal) && baseline.Runs.All(run => run.Has(signal))
+            if (!trial.HasRestarted && !isSigningIn && trial.Before.Has(signal) && !recent.Has(signal)
+                && baseline.Runs.All(run => run.Has(signal))
                 && baseline.GetSubstitutes(signal, recent).Intersect(added)
                     .FirstOrDefault(other => other.Command == signal.Command && !trial.Before.Has(other)) is { } renamed)
             {

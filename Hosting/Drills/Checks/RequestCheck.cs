@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Baselines;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Checks;
 
@@ -16,6 +17,16 @@ internal static class RequestCheck
 
     /// <summary>The standard deviations by which the bad requests may exceed the baseline, at first and after some time.</summary>
     private static readonly (double Early, double Late) Deviations = (1, 2);
+
+    private static readonly DrillCause CannotSignIn = new(
+        "cannot-sign-in",
+        "Users can't sign in, or don't stay signed in.",
+        "Check that the session store reconnects, and that signing in needs no data that the app writes to Redis only at startup.");
+
+    private static readonly DrillCause StaleData = new(
+        "stale-data",
+        "Users don't read what they wrote.",
+        "Check that the app resumes updating or invalidating its caches, and that it doesn't ignore a write that failed.");
 
     public static IEnumerable<CheckResult> Run(Trial trial) => trial.Baseline.Requests.Select(one => Check(trial, one.Key, one.Value));
 
@@ -58,6 +69,7 @@ internal static class RequestCheck
             $"{label} {what} ({bad.Length} of the last {recent.Length} requests{before}).")
         {
             Since = results.First(normal.IsBad).Start,
+            Cause = example.LacksSession ? CannotSignIn : example.Status == RequestResult.Stale ? StaleData : null,
             Needs = !isSevere ? Confirmation.ControlAndRepetition : mayBeUnrelated ? Confirmation.Control : Confirmation.None,
         };
     }
