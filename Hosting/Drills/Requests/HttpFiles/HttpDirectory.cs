@@ -15,6 +15,7 @@ internal sealed class HttpDirectory(string directory)
         }
     }
 
+    /// <summary>Reads a file of limited size.</summary>
     /// <exception cref="UnusableRequestException">The file is too large or can't be read.</exception>
     public static byte[] ReadBytes(string path)
     {

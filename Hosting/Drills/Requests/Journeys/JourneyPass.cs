@@ -70,16 +70,26 @@ internal sealed class JourneyPass(IReadOnlyList<JourneyStep> steps, Visitor anon
     /// <summary>Returns the status of a response that's an error or asks for a login, or null for any other.</summary>
     private string? CheckSession(JourneyStep step, HttpReply reply)
     {
-        if (reply.NeedsLogin || (step is { SignIns.Count: > 0, FirstSuccess.HasPasswordField: false } && reply.HasPasswordField))
+        var showsLogin = step is { SignIns.Count: > 0, FirstSuccess.HasPasswordField: false } && reply.HasPasswordField;
+        if ((reply.NeedsLogin || showsLogin) && !SignInRules.LooksLikeSignOut(step.Source.Request))
         {
             DiscardSessions(step);
-            return step.FirstSuccess is not null && step.SignIns.Count > 0 ? RequestResult.SignedOut
-                : reply.Location is null ? reply.Status
-                : step.SignIns is [.., var signIn] ? signIn.IneffectiveStatus
-                : RequestResult.NeedsLogin;
+            return step switch
+            {
+                { SignIns: [] } => reply.Location is null ? reply.Status : RequestResult.NeedsLogin,
+                { FirstSuccess: null } => reply.Status == "403" ? reply.Status : step.SignIns[^1].IneffectiveStatus,
+                _ => RequestResult.SignedOut,
+            };
         }
 
         // Without a session, some apps redirect to their home page or reject the antiforgery token.
+        static bool IsHome(HttpReply one) => (one.Location ?? one.Url).AbsolutePath == "/";
+        if (step is { SignIns.Count: > 0, FirstSuccess: { } normal } && IsHome(reply) && !IsHome(normal))
+        {
+            DiscardSessions(step);
+            return RequestResult.SignedOut;
+        }
+
         DiscardSessions(step, when: IsNewRedirect(step, reply.Status) || reply.Status is "400" or "419");
         return step.IsReread && reply.Status == "404" ? RequestResult.Completed : reply.Status[0] is '2' or '3' ? null : reply.Status;
     }

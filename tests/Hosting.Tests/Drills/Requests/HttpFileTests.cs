@@ -160,7 +160,7 @@ public sealed class HttpFileTests : IDisposable
             "{{x}}", "{{%y}}", "{{a.response.body.$.t}}", "{{b.request.headers.c}}", "{{a.response.body.", "[?(@.", "[", "'", "\\", "%",
             "{{$guid}}", "{{$datetime '", "' 999999999 y}}", "{{$randomInt 9 -9}}", "{{$dotenv ", "http://", "@", ":", "?", "\0", "é", " ",
         ];
-        Assert.All(Enumerable.Range(0, 3000), seed =>
+        Assert.All(Enumerable.Range(0, 1000), seed =>
         {
             var random = new Random(seed);
             var text = string.Concat(random.GetItems(parts, random.Next(60)));

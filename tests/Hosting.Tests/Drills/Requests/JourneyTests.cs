@@ -55,6 +55,7 @@ public sealed class JourneyTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(FormLogin)]
     [InlineData(PlainLogin)]
+    [InlineData(PlainLogin + "?otherwise=/")]
     [InlineData(TokenLogin)]
     public async Task A_journey_signs_in_once_and_again_when_its_session_is_lost(string file)
     {
@@ -224,7 +225,8 @@ public sealed class JourneyTests : IAsyncLifetime, IDisposable
         {
             "/login" => Results.Text("<form method=post><input type=password name=password></form>"),
             "/token" => Results.Unauthorized(),
-            "/account" when (request.Cookies["session"] ?? request.Headers.Authorization) != _session => Results.Redirect("/login"),
+            "/account" when (request.Cookies["session"] ?? request.Headers.Authorization) != _session =>
+                Results.Redirect(request.Query["otherwise"].FirstOrDefault() ?? "/login"),
             "/forbidden" => Results.StatusCode(403),
             "/redirect" => Results.Redirect(request.Query["to"]!),
             "/forms" => Results.Text(Forms),
