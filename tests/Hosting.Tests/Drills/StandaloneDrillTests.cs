@@ -68,6 +68,7 @@ public sealed class StandaloneDrillTests : IDisposable
         {
             WorkingDirectory = project,
             Environment = { ["PWD"] = _shell.Path, ["SHELL_DIRECTORY"] = _shell.Path, ["Worker"] = worker },
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
