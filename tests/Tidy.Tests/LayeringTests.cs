@@ -17,7 +17,8 @@ public sealed class LayeringTests
         ["HealthChecks"] = [],
         ["ApiService"] = ["HealthChecks", "RedisLib", "ServiceDefaults"],
         // Hosting references RaftNode only to bundle the executable, and doesn't use its types.
-        ["Hosting"] = ["RedisLib", "RaftNode"],
+        ["StartupHook"] = [],
+        ["Hosting"] = ["RedisLib", "RaftNode", "StartupHook"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],
         ["AppHost"] = ["Hosting", "ApiService", "RaftNode"],
         ["RaftNode.Engine"] = ["RedisLib.Resp"],
