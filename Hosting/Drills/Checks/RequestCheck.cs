@@ -23,10 +23,10 @@ internal static class RequestCheck
         "Users can't sign in, or don't stay signed in.",
         "Check that the session store reconnects, and that signing in needs no data that the app writes to Redis only at startup.");
 
-    private static readonly DrillCause StaleData = new(
+    public static readonly DrillCause StaleData = new(
         "stale-data",
         "Users don't read what they wrote.",
-        "Check that the app resumes updating or invalidating its caches, and that it doesn't ignore a write that failed.");
+        "Check that the app resumes invalidating its caches. If an invalidation fails, fail the write too, or repeat the invalidation.");
 
     public static IEnumerable<CheckResult> Run(Trial trial) => trial.Baseline.Requests.Select(one => Check(trial, one.Key, one.Value));
 

@@ -6,11 +6,6 @@ namespace RedisTopologies.Hosting.Drills.Judging;
 /// <summary>Finds the stale reads of journeys after a fault. One is enough, because the journey's next write hides the problem.</summary>
 internal static class StaleReads
 {
-    public static DrillCause Cause { get; } = new(
-        "stale-data",
-        "A value stays stale after Redis has recovered.",
-        "If an invalidation fails, fail the write too, or repeat the invalidation before you read that key again.");
-
     /// <summary>Returns a sentence for each request that was stale. After data loss, a missing value says nothing about the app.</summary>
     public static IEnumerable<string> Find(Trial trial) =>
         from label in trial.Baseline.Requests.Keys

@@ -93,9 +93,10 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
             findings.Add(new(Budgets.Exceeded, "exceeded its budget", excesses));
         }
 
-        if (tries.SelectMany(one => StaleReads.Find(one.Trial)).Distinct().ToArray() is [_, ..] stale)
+        if (!findings.Exists(finding => finding.Cause == RequestCheck.StaleData)
+            && tries.SelectMany(one => StaleReads.Find(one.Trial)).Distinct().ToArray() is [_, ..] stale)
         {
-            findings.Add(new(StaleReads.Cause, "served stale data", stale));
+            findings.Add(new(RequestCheck.StaleData, "served stale data", stale));
         }
 
         string[] doubts =
