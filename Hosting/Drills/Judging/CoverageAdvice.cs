@@ -125,7 +125,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     /// <summary>Determines whether an app has a memory tier that keeps requests from reaching Redis.</summary>
     private bool HasHidingCache(AppTimeline app) => !options.DisableLocalCache && facts.LocalCaches.GetValueOrDefault(app.Name) is not null
-        && (!judge.GetBaseline(app).Work.Keys.Any(signal => signal.Kind == SignalKind.Read) || GetCacheKeys(app).Any());
+        && (!judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsWork) || GetCacheKeys(app).Any());
 
     private string? GetCacheStep()
     {
@@ -138,7 +138,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         var deletion = keys.Length == 0 ? null : $" --delete-keys \"{string.Join(',', options.DeleteKeys.Concat(keys))}\"";
         var caution = keys.Length == 0 ? null : " if those keys are only a cache. They're deleted from the drill's copy of the data";
         return hiding is not null && (keys.Length > 0 || !facts.Has(ReachKind.NeedsLogin))
-                ? $"{facts.LocalCaches[hiding.Name]} answers from the memory of {hiding.Name}. Add --no-local-cache{deletion}{caution}."
+                ? $"{hiding.Name} references {facts.LocalCaches[hiding.Name]}, which answers from memory. "
+                    + $"Add --no-local-cache{deletion}{caution}."
             : keys.Length > 0 ? $"To cause cache misses, add{deletion}{caution}."
             : null;
     }

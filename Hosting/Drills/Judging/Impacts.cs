@@ -113,7 +113,7 @@ internal static class Impacts
         if (!requests.Any(request => request.IsAffected))
         {
             var (sent, failed) = (requests.Sum(request => request.Sent), requests.Sum(request => request.Failed));
-            yield return sent == 0 ? "The effect on users is unknown, because no request to this resource was measured."
+            yield return sent == 0 ? "No request to this resource was measured, so this result doesn't show the effect on users."
                 : failed == 0 ? $"Requests weren't affected: none of {sent} failed."
                 : $"{failed} of {Units.Count(sent, "request")} failed, which also happens without a fault.";
         }
