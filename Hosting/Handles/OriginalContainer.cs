@@ -9,14 +9,17 @@ namespace RedisTopologies.Hosting.Handles;
 /// which would destroy the data that exists only in it.
 /// </remarks>
 /// <param name="Name">The name of the container.</param>
+/// <param name="Image">The full name of its image.</param>
 /// <param name="IsRunning">Whether the container is running or paused, and so may have data that isn't saved.</param>
 /// <param name="HostPorts">The ports that the container publishes when it runs.</param>
-internal sealed record OriginalContainer(string Name, bool IsRunning, IReadOnlyList<string> HostPorts)
+internal sealed record OriginalContainer(string Name, string Image, bool IsRunning, IReadOnlyList<string> HostPorts)
 {
     /// <summary>The number of characters of the AppHost's hash that Aspire appends to the name of a persistent container.</summary>
     private const int HashLength = 8;
 
-    private const string InspectFormat = "{{.State.Status}}{{range .HostConfig.PortBindings}}{{range .}} {{.HostPort}}{{end}}{{end}}";
+    /// <summary>The template for <c>inspect</c>. It uses a variable because Podman treats <c>range .</c> specially.</summary>
+    private const string InspectFormat =
+        "{{.Config.Image}} {{.State.Status}}{{range $port := .HostConfig.PortBindings}}{{range $port}} {{.HostPort}}{{end}}{{end}}";
 
     /// <summary>
     /// A script that downloads a snapshot to the file <c>$0</c>, as a replica does. With TLS, Aspire moves the non-TLS port to 6380.
@@ -39,8 +42,9 @@ internal sealed record OriginalContainer(string Name, bool IsRunning, IReadOnlyL
         try
         {
             return ContainerVolume.ListContainers($"name={name}").Contains(name, StringComparer.Ordinal)
-                && ContainerVolume.Run("container", "inspect", "--format", InspectFormat, name).Split(' ') is [var status, .. var ports]
-                ? new(name, status is "running" or "paused", ports)
+                && ContainerVolume.Run("container", "inspect", "--format", InspectFormat, name).Split(' ')
+                    is [var image, var status, .. var ports]
+                ? new(name, image, status is "running" or "paused", ports)
                 : null;
         }
         catch (IOException failure)
@@ -50,6 +54,7 @@ internal sealed record OriginalContainer(string Name, bool IsRunning, IReadOnlyL
                 failure);
         }
     }
+    /// <summary>Determines whether the container has a volume or directory mounted.</summary>
 
     public bool Publishes(int? port) => HostPorts.Contains($"{port}", StringComparer.Ordinal);
 
