@@ -83,7 +83,7 @@ internal sealed class ContainerImport(TopologyPlan plan, RedisHandle handle, ILo
         }
 
         Target.WriteRecord(StartedRecord);
-        Target.Store(staging, staging);
+        Target.Store(staging, staging, original.Image);
         HostingLog.ContainerImported(logger, plan.Name, original.Name, plan.DataNodes[0].Name);
     }
 

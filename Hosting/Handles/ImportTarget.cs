@@ -71,7 +71,10 @@ internal sealed class ImportTarget(TopologyPlan plan, ContainerImage image, Func
     }
 
     /// <summary>Converts data files to the AOF layout, because nodes load only the AOF, and copies them to the first node.</summary>
-    public void Store(string from, string staging)
+    /// <param name="from">The directory that contains the files.</param>
+    /// <param name="staging">The staging directory.</param>
+    /// <param name="writtenBy">The image that wrote the files, if known. That image can load them, whatever its tag suggests.</param>
+    public void Store(string from, string staging, string? writtenBy = null)
     {
         var aof = Path.Combine(staging, AofDirectory);
         var usesAof = Directory.Exists(Path.Combine(from, AofDirectory)) && (IsAofEnabled || !File.Exists(Path.Combine(from, Snapshot)));
@@ -92,7 +95,8 @@ internal sealed class ImportTarget(TopologyPlan plan, ContainerImage image, Func
             }
         }
 
-        if (plan.Server is { } server
+        var isSameImage = plan.Decision.IsContainer && writtenBy == $"{DefaultRegistry.Qualify(plan.Resource.Settings.PublishedImage)}";
+        if (!isSameImage && plan.Server is { } server
             && RdbCompatibility.FindUnsupportedFormat(server, plan.Resource.Settings, [aof], recorded: null) is { } format)
         {
             throw createError(

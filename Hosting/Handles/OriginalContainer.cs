@@ -58,6 +58,7 @@ internal sealed record OriginalContainer(string Name, string Image, bool IsRunni
 
     public bool Publishes(int? port) => HostPorts.Contains($"{port}", StringComparer.Ordinal);
 
+    /// <summary>Determines whether the container uses a volume or directory.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
     public bool Mounts(DataMount data) => ContainerVolume.ListContainers($"volume={data.Source}").Contains(Name, StringComparer.Ordinal);
 
