@@ -67,8 +67,8 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             progress.Report(text);
         });
         warnings.ForEach(drill.Progress.Warn);
-        var lease = topology.Services.Leases.Acquire(
-            Operation.Drill, [topology.Name, .. apps.Where(app => app is { Resource: not null, IsJudged: true }).Select(app => app.Name)]);
+        var used = apps.Where(app => app.Resource is not null && (app.IsJudged || options.DiscoversFirst));
+        var lease = topology.Services.Leases.Acquire(Operation.Drill, [topology.Name, .. used.Select(app => app.Name)]);
         (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);
         Apps = [.. apps];
         return Task.Run(RunAsync, CancellationToken.None);

@@ -86,6 +86,12 @@ public sealed class DrillOptions
     /// </summary>
     public IList<string> Jobs { get; } = [];
 
+    /// <summary>Gets phrases that name what this drill leaves out, such as skipped requests. Its summary lists them.</summary>
+    internal List<string> Omissions { get; } = [];
+
+    /// <summary>Gets the skipped requests without which a pass would mislead, such as a sign-in whose password is missing.</summary>
+    internal List<string> MissingSteps { get; } = [];
+
     internal bool DiscoversFirst => Discover ?? (IsStandalone && Requests.Count == 0 && Traffic is null);
 
     internal bool HasBudget => MaxErrors is not null || MaxLatency is not null || Budgets.Count > 0;
@@ -170,7 +176,8 @@ public sealed class DrillOptions
 
     internal (double? MaxErrors, TimeSpan? MaxLatency) GetBudget(string resource, string label)
     {
-        var own = Budgets.GetValueOrDefault($"{resource}:{label}");
+        var original = label.Split(" (unique ")[0];
+        var own = Budgets.GetValueOrDefault($"{resource}:{label}", Budgets.GetValueOrDefault($"{resource}:{original}"));
         return (own.MaxErrors ?? MaxErrors, own.MaxLatency ?? MaxLatency);
     }
 

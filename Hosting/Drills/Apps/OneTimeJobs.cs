@@ -35,9 +35,10 @@ internal sealed partial class OneTimeJobs(RunningTopology topology, DrillOptions
         var jobs = apps.Where(app => IsListed(app) || (users.Contains(app) && (IsDeclared(app) || users.Count > 1)))
             .Where(IsPending).ToList();
         jobs.FindAll(job => IsDeclared(job) || JobName.IsMatch(job.Name)).ForEach(job => announce($"Waiting for {job.Name} to finish."));
+        var waiters = apps.Where(app => GetWaits(app).Any(wait => jobs.Contains(wait.Resource))).ToList();
         var start = Services.Time.GetTimestamp();
         while (Services.Time.GetElapsedTime(start) < Timeout
-            && (jobs.Exists(IsPending) || (jobs.Exists(IsDeclared) && !jobs.Exists(HasFailed) && apps.Any(IsStarting))))
+            && (jobs.Exists(IsPending) || (!jobs.Exists(HasFailed) && waiters.Exists(IsStarting))))
         {
             await Task.Delay(PollInterval, Services.Time, cancellationToken).ConfigureAwait(false);
         }
@@ -50,18 +51,23 @@ internal sealed partial class OneTimeJobs(RunningTopology topology, DrillOptions
         }
     }
 
+    private static IEnumerable<WaitAnnotation> GetWaits(IResource resource) =>
+        resource.Annotations.OfType<WaitAnnotation>().Where(wait => wait.WaitType == WaitType.WaitForCompletion);
+
+    private WaitAnnotation? FindWait(IResource job) =>
+        Services.Model.Resources.SelectMany(GetWaits).FirstOrDefault(one => one.Resource == job);
+
     private bool IsListed(IResource resource) => options.Jobs.Contains(resource.Name, StringComparer.OrdinalIgnoreCase);
 
-    private bool IsDeclared(IResource resource) => IsListed(resource) || Services.Model.Resources
-        .SelectMany(other => other.Annotations.OfType<WaitAnnotation>())
-        .Any(wait => wait.WaitType == WaitType.WaitForCompletion && wait.Resource.Name == resource.Name);
+    private bool IsDeclared(IResource resource) => IsListed(resource) || FindWait(resource) is not null;
 
     private bool IsStarting(IResource resource) =>
         Services.GetState(resource.Name)?.State?.Text is var state
             && (state == KnownResourceStates.Waiting || state == KnownResourceStates.Starting);
 
     private bool HasFailed(IResource resource) =>
-        Services.GetState(resource.Name) is { ExitCode: not (null or 0) } snapshot && NodeStates.HasExited(snapshot.State?.Text);
+        Services.GetState(resource.Name) is { ExitCode: { } code } snapshot && NodeStates.HasExited(snapshot.State?.Text)
+        && code != (FindWait(resource)?.ExitCode ?? 0);
 
     private bool IsPending(IResource resource)
     {

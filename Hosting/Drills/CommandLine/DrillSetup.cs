@@ -35,6 +35,9 @@ internal sealed class DrillSetup
     /// <summary>Gets the names of the listed jobs. Those that the AppHost lists are included once the drill has begun.</summary>
     public IReadOnlyList<string> Jobs { get; private set; } = [];
 
+    /// <inheritdoc cref="DrillOptions.Omissions"/>
+    public List<string> Omissions { get; } = [];
+
     private IEnumerable<IResource> Resources => Slot.Topology.Services.Model.Resources;
 
     /// <summary>Applies the command line to the options that the AppHost has set.</summary>
@@ -44,6 +47,7 @@ internal sealed class DrillSetup
         Line.Arguments.ApplyTo(options);
         Jobs = [.. options.Jobs];
         options.IsStandalone = true;
+        options.Omissions.AddRange(Omissions);
         options.ReportDirectory = Line.ReportDirectory is { } path ? Path.GetFullPath(path, _userDirectory) : options.ReportDirectory;
         for (var index = first; index < options.Requests.Count; index++)
         {
@@ -88,12 +92,7 @@ internal sealed class DrillSetup
             throw new DistributedApplicationException(reason);
         }
 
-        if (options.Scenarios.All(one => one.Definition.GetSkipReason(plan) is not null))
-        {
-            var reasons = options.Scenarios.Select(one => $"{one.Name}: {one.Definition.GetSkipReason(plan)}");
-            throw new DistributedApplicationException($"No selected scenario applies to {plan.Name}. {string.Join(' ', reasons)}");
-        }
-
+        Execution.Drill.Validate(plan, options);
         foreach (var name in options.Accepted.Select(one => one.Resource).Except([Apps.DrilledApp.CallbackName]).Concat(Jobs))
         {
             _ = FindResource(name);

@@ -54,6 +54,7 @@ internal sealed partial class ResourceLog(RunningTopology topology)
         catch (Exception)
         {
             // The orchestrator has no log for a resource that it hasn't started, such as a parameter.
+            return lines;
         }
 
         return lines;

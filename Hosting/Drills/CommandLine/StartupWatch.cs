@@ -50,9 +50,13 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
         await WaitAsync(() => FindProblems(_references.Keys.Where(IsAwaited)).FirstOrDefault(one => !one.IsFinal), start, cancellationToken)
             .ConfigureAwait(false);
         await WaitForRequiredAsync(start, cancellationToken).ConfigureAwait(false);
-        foreach (var problem in FindProblems(_references.Keys.Except(Required)))
+        foreach (var app in _references.Keys.Except(Required))
         {
-            announce(_log.Redact($"{problem.Message}. The drill continues anyway."));
+            if (_states.FindProblem(app) is { } problem)
+            {
+                announce(_log.Redact($"{problem.Message}. The drill continues anyway."));
+                setup.Omissions.AddRange(problem.IsFinal && related.Contains(app) ? [$"{app.Name} (failed to start)"] : []);
+            }
         }
     }
 

@@ -9,8 +9,9 @@ internal sealed class Crawler(Site site, TimeProvider time)
 
     private const int MaxSuggestions = 50;
 
-    /// <summary>The timeout of a request. The first one includes the app's start, for which Aspire's proxy holds it.</summary>
-    private static readonly (TimeSpan First, TimeSpan Other) Timeout = (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(8));
+    /// <summary>The timeouts of requests. Aspire's proxy holds the first one while the app starts, and the home page is cold.</summary>
+    private static readonly (TimeSpan First, TimeSpan Home, TimeSpan Other) Timeout =
+        (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(8));
 
     /// <summary>How long and how often the first request is repeated if a starting app refuses it.</summary>
     private static readonly (TimeSpan Time, TimeSpan Interval) Retry = (TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(250));
@@ -31,7 +32,7 @@ internal sealed class Crawler(Site site, TimeProvider time)
 
     /// <summary>Gets sentences that say what was left out because of a limit.</summary>
     public IEnumerable<string> Limits => _limits
-        .Concat(_frontier.IsEmpty ? [] : [$"Discovery reached its limit of {(IsDone ? $"{MaxVisits} URLs" : "time")}."])
+        .Concat(_frontier.IsEmpty ? [] : [$"Discovery reached its {(IsDone ? $"limit of {MaxVisits} URLs" : "time limit")}."])
         .Concat(_frontier.IsTooDeep ? [$"Discovery followed at most {Frontier.MaxDepth} links in a row."] : []);
 
     /// <summary>Waits until the site responds.</summary>
@@ -62,17 +63,20 @@ internal sealed class Crawler(Site site, TimeProvider time)
     {
         var (link, operation, depth) = _frontier.Take();
         var target = operation is null ? link : Escape(operation.GetTarget(_values.Find));
+        var saved = operation is null ? link : Escape(operation.GetTarget(_values.FindSavable))?
+            .Replace(Uri.EscapeDataString(Targets.Hidden), Targets.Hidden, StringComparison.Ordinal);
         if (target is null || Targets.IsAction(target) || _actions.Contains(target))
         {
-            Suggest(new(site, "This request may sign out or change something.", new("GET", target ?? "/")));
+            Suggest(new(site, "This request may sign out or change something.", new("GET", saved ?? "/")));
             return null;
         }
 
         var start = time.GetTimestamp();
-        var reply = await GetAsync(target, Timeout.Other, cancellationToken).ConfigureAwait(false);
+        var reply = await GetAsync(target, Visits.Count == 0 ? Timeout.Home : Timeout.Other, cancellationToken).ConfigureAwait(false);
         var visit = new Visit(site, target, reply?.Status)
         {
             NeedsLogin = reply?.NeedsLogin == true,
+            Saved = new("GET", saved ?? "/"),
             Route = operation?.Route,
             Duration = time.GetElapsedTime(start),
         };
@@ -81,7 +85,7 @@ internal sealed class Crawler(Site site, TimeProvider time)
         Follow(reply?.Location, depth + 1);
         if (visit.NeedsLogin)
         {
-            Suggest(new(site, "This request needs a login.", visit.Request));
+            Suggest(new(site, "This request needs a login.", visit.Saved));
         }
         else if (reply is { Status: ['2', _, _], MediaType: "text/html" or "application/xhtml+xml" })
         {

@@ -40,6 +40,10 @@ internal sealed class KnownValues
         orderby isOwn descending, isExact descending
         select known.Value).FirstOrDefault();
 
+    /// <summary>Returns the same as <see cref="Find"/>, but hides a value that isn't an ID, because it may be personal data.</summary>
+    public string? FindSavable(string list, string name) =>
+        Find(list, name) is not { } value ? null : name.EndsWith("id", StringComparison.OrdinalIgnoreCase) ? value : Targets.Hidden;
+
     private static IEnumerable<JsonElement> FindItems(JsonElement element) => element.ValueKind switch
     {
         JsonValueKind.Array => element.EnumerateArray().Where(item => item.ValueKind == JsonValueKind.Object),

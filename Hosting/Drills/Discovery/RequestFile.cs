@@ -5,24 +5,21 @@ namespace RedisTopologies.Hosting.Drills.Discovery;
 /// <summary>Writes discovered requests and suggestions as an <c>.http</c> file, without anything that may be secret.</summary>
 internal static class RequestFile
 {
-    public static string Write(string redis, IReadOnlyList<(Site Site, DrillRequest Request)> requests, IEnumerable<Suggestion> suggestions)
+    public static string Write(string redis, IReadOnlyList<(Site Site, DrillRequest Request)> requests, Suggestion[] suggestions)
     {
-        var byHidden = requests.ToLookup(one => Targets.Redact(one.Request.Target) != one.Request.Target);
-        Suggestion[] all =
-        [
-            .. byHidden[true].Select(one =>
-                new Suggestion(one.Site, "This request reaches Redis, but a value may be secret.", one.Request)),
-            .. suggestions,
-        ];
         string[] lines =
         [
             $"# Requests that reach {redis}. Copy this file to your solution, edit it, and pass it to a drill with --requests.",
             "# To use a suggestion, remove the // from its lines. A drill then sends it every second, and its effects are real.",
-            .. requests.Select(one => one.Site).Union(all.Select(one => one.Site)).Select(site => $"@{GetVariable(site)} = {site.Origin}"),
-            .. byHidden[false].SelectMany(one => GetLines(one.Site, one.Request).Prepend("\n###")),
-            .. all.SelectMany(one => GetLines(one).Select(line => $"// {line}".TrimEnd()).Prepend($"\n###\n# {one.Reason}")),
+            .. requests.Select(one => one.Site).Union(suggestions.Select(one => one.Site))
+                .Select(site => $"@{GetVariable(site)} = {site.Origin}"),
+            .. requests.SelectMany(one => GetLines(one.Site, one.Request).Prepend("\n###")),
+            .. suggestions.SelectMany(one => GetLines(one).Select(line => $"// {line}".TrimEnd()).Prepend($"\n###\n# {one.Reason}")),
         ];
-        return string.Join('\n', lines) + '\n';
+
+        // Each hidden value gets its own variable, so that a drill asks for it by name.
+        var parts = (string.Join('\n', lines) + '\n').Split(Targets.Hidden);
+        return string.Concat(parts.Select((part, index) => index == 0 ? part : $"{{{{value{index}}}}}{part}"));
     }
 
     private static string GetVariable(Site site) => site.Name.Replace('-', '_');

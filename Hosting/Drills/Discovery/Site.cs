@@ -37,7 +37,10 @@ internal sealed record Visit(Site Site, string Target, string? Status)
 
     public bool IsSuccess => !NeedsLogin && Status is ['2' or '3', _, _];
 
-    public DrillRequest Request => new("GET", Target) { Template = Targets.Redact(Target) };
+    public DrillRequest Request => new("GET", Target) { Template = Route ?? Targets.GetTemplate(Target) };
+
+    /// <summary>Gets the request to save. Of the values that were taken from other responses, it keeps only IDs.</summary>
+    public DrillRequest Saved { get; init; } = new("GET", Target);
 }
 
 /// <summary>Describes a request that isn't sent unless the user chooses to.</summary>

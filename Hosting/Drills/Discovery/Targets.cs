@@ -25,16 +25,17 @@ internal static partial class Targets
         Timeout)]
     private static partial Regex SignOut { get; }
 
-    /// <summary>Matches verbs that are a reason not to follow a link, even at the start of a longer word.</summary>
+    /// <summary>Matches verbs that are a reason not to follow a link, even in a caption or within a longer word.</summary>
     [GeneratedRegex(
-        @"\b(delete|remove|destroy|reset|clear|flush|purge|evict|invalidate|truncate|unsubscribe|shut ?down|restart|revoke|checkout)",
+        @"delete|remove|destroy|flush|purge|invalidate|truncate|unsubscribe|shut ?down|restart|revoke|checkout|recreate|cacheclear"
+        + @"|\b(reset|clear(?!ance)|evict|drop(?! ?down)|wipe|(re)?seed|init(?!iativ)|send(?!er)|cancel|approve\b|reject\b|del\b)",
         Options | RegexOptions.IgnoreCase,
         Timeout)]
     private static partial Regex Destructive { get; }
 
     [GeneratedRegex(
-        @"\b(add|create|update|save|set|send|submit|publish|enqueue|trigger|run|start|stop|kill|crash|exit|quit|cancel|drop|wipe|seed"
-        + @"|migrate|import|sync|approve|reject|enable|disable|toggle|buy|pay|disconnect)\b",
+        @"\b(add|create|update|save|set|submit|publish|enqueue|trigger|run|start|stop|kill|crash|exit|quit"
+        + @"|migrate|import|sync|enable|disable|toggle|buy|pay|disconnect)\b",
         Options | RegexOptions.IgnoreCase,
         Timeout)]
     private static partial Regex Verb { get; }
@@ -61,7 +62,8 @@ internal static partial class Targets
     public static bool IsAction(string target)
     {
         // A query can name an action too, but its parameters have names such as 'start', and a return URL isn't requested.
-        var pairs = target.Split('?', '&').Skip(1).Select(Uri.UnescapeDataString).Where(pair => !pair.Contains('/')).ToList();
+        var pairs = target.Split('?', '&').Skip(1).Select(Uri.UnescapeDataString)
+            .Where(pair => !pair.Contains("=/", StringComparison.Ordinal)).ToList();
         var path = Uri.UnescapeDataString(GetPath(target));
         return pairs.Append(path).Select(GetWords).Any(words => SignOut.IsMatch(words) || Destructive.IsMatch(words))
             || pairs.Select(pair => pair.Split('=')[^1]).Append(path).Select(GetWords).Any(Verb.IsMatch);
@@ -82,6 +84,10 @@ internal static partial class Targets
     /// <summary>Returns the path without its IDs, which the links to one route have in common.</summary>
     public static string GetShape(string target) =>
         string.Join('/', GetPath(Redact(target)).TrimEnd('/').Split('/').Select(one => IsId(one) ? "*" : one.ToUpperInvariant()));
+
+    /// <summary>Returns the path for a report. It also omits GUIDs, which can grant access to something.</summary>
+    public static string GetTemplate(string target) =>
+        string.Join('/', GetPath(Redact(target)).Split('/').Select(one => one == Hidden || Guid.TryParse(one, out _) ? "{id}" : one));
 
     /// <summary>Replaces the segments and query values that may be tokens with <see cref="Hidden"/>.</summary>
     public static string Redact(string target)

@@ -59,12 +59,14 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
     /// <summary>Adds the front ends that have received requests to the timeline, and removes the jobs that have finished.</summary>
     private void UpdateApps()
     {
-        // A .NET host also exits with code 0 when a background service throws.
+        // Servers and consumers aren't meant to finish. A .NET host also exits with code 0 when a background service throws.
         foreach (var app in session.Apps.Where(app => session.Apps.Count > 1
-            && app is { Requests: [], IsStopped: true, Timeline.Exits: [{ Code: 0 }] }
+            && app is { Origin: null, IsStopped: true, Timeline.Exits: [{ Code: 0 }] }
+            && !app.Traffic.Queues.Any() && !app.Timeline.Signals.Exists(signal => signal.Kind == SignalKind.Subscription)
             && app.Timeline.GetPeriod(0, double.MaxValue).Samples.All(sample => sample.LoggedErrors.Count == 0)))
         {
             app.IsJob = true;
+            options.Omissions.Add($"{app.Name} (finished by itself)");
             progress.Warn(
                 $"{app.Name} finished by itself, so it isn't judged. To let it finish before the drill begins, pass --jobs {app.Name}.");
         }

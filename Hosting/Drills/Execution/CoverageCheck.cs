@@ -2,6 +2,7 @@ using System.Globalization;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Discovery;
 using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
 
@@ -35,16 +36,22 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             loops.ForEach(loop => loop.IsPaused = false);
         }
 
+        foreach (var request in loops.Select(loop => loop.Traffic).OfType<SingleRequest>())
+        {
+            request.FailsAtLogin = options.IsStandalone && request is { NeedsLogin: true, Request.Method: "GET" };
+        }
+
         session.AddTraffic([.. survey.Added]);
         foreach (var app in session.Apps)
         {
             app.Timeline.Costs.Clear();
             app.Timeline.Costs.AddRange(
                 survey.Measurements.Where(one => one.Reach.App == app.Name).Select(one => one.Cost).OfType<DrillRequestCost>());
+            var visits = survey.Crawlers.GetValueOrDefault(app)?.Visits ?? [];
+            app.Timeline.HasOnlyErrors = visits.Exists(visit => visit.Status is ['5', ..]) && !visits.Exists(visit => visit.IsSuccess);
             if (survey.Added.Exists(one => one.App == app))
             {
-                var slowest = survey.Crawlers.GetValueOrDefault(app)?.Visits.Where(visit => visit.IsSuccess)
-                    .Max(visit => (TimeSpan?)visit.Duration);
+                var slowest = visits.Where(visit => visit.IsSuccess).Max(visit => (TimeSpan?)visit.Duration);
                 app.Timeline.ReadyTime = _startedAt + (survey.StartDelay + slowest.GetValueOrDefault()).TotalSeconds;
             }
         }
@@ -66,7 +73,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
         Suggestion[] suggestions =
         [
             .. crawlers.SelectMany(crawler => crawler.Suggestions),
-            .. survey.Omitted.Select(visit => new Suggestion(visit.Site, "This request may reach Redis too.", visit.Request)),
+            .. survey.Omitted.Select(visit => new Suggestion(visit.Site, "This request may reach Redis too.", visit.Saved)),
         ];
         var requests = survey.Measurements.Select(one => one.Reach).Concat(crawlers.SelectMany(GetUnreachable));
         var tried = crawlers.Select(one => $"{Units.Count(one.Visits.Count, "URL")} of {one.Site.Name}");

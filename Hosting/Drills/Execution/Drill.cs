@@ -2,6 +2,7 @@ using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
+using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills.Execution;
@@ -32,19 +33,14 @@ internal sealed class Drill
     /// <param name="options">The options of the drill.</param>
     /// <param name="apps">The apps.</param>
     /// <param name="announce">Receives a sentence for each step, finding, and warning.</param>
-    /// <exception cref="DistributedApplicationException">No selected scenario applies, or keys would be deleted from real data.</exception>
+    /// <exception cref="DistributedApplicationException">The options don't suit the topology.</exception>
     public Drill(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, Action<string> announce)
     {
+        Validate(topology.Plan, options);
         var selected = DrillScenario.All.Prepend(DrillScenario.NoFault).Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
         var infos = Array.ConvertAll(
             selected, one => new DrillScenarioInfo(one.Name, one.Description, one.Definition.GetSkipReason(topology.Plan)));
         (_options, _scenarios) = (options, [.. selected.Where((_, index) => infos[index].SkipReason is null)]);
-        if (_scenarios.Length == 0)
-        {
-            var reasons = infos.Select(one => $"{one.Name}: {one.SkipReason}");
-            throw new DistributedApplicationException($"No selected scenario applies to {topology.Name}. {string.Join(' ', reasons)}");
-        }
-
         var clock = new DrillClock(topology.Services.Time);
         _judge = new(new()
         {
@@ -56,12 +52,6 @@ internal sealed class Drill
         });
         Progress = new(new ReportBuilder(topology.Name, infos, _judge, options), clock, announce);
         _session = new(topology, apps, options, clock, Progress);
-        if (options.DeleteKeys.Count > 0 && !_session.Servers.IsCopy)
-        {
-            throw new DistributedApplicationException(
-                $"Keys are deleted only from a copy of the data, and a drill of {topology.Name} runs on its own nodes. "
-                + "Remove --delete-keys, or drill a single server.");
-        }
     }
 
     public DrillProgress Progress { get; }
@@ -71,6 +61,23 @@ internal sealed class Drill
     /// <summary>Gets the seconds for which the apps must run without a fault to confirm the findings, or null if there's no need.</summary>
     private double? ControlAge => Progress.Verdicts.Max(verdict => verdict.ControlAge);
 
+    /// <summary>Throws if no selected scenario applies, or if keys would be deleted from real data.</summary>
+    public static void Validate(TopologyPlan plan, DrillOptions options)
+    {
+        if (options.Scenarios.All(one => one.Definition.GetSkipReason(plan) is not null))
+        {
+            var reasons = options.Scenarios.Distinct().Select(one => $"{one.Name}: {one.Definition.GetSkipReason(plan)}");
+            throw new DistributedApplicationException($"No selected scenario applies to {plan.Name}. {string.Join(' ', reasons)}");
+        }
+
+        if (options.DeleteKeys.Count > 0 && plan.DrillServers.Count == 0)
+        {
+            throw new DistributedApplicationException(
+                $"Keys are deleted only from a copy of the data, and a drill of {plan.Name} runs on its own nodes. "
+                + "Remove --delete-keys, or drill a single server.");
+        }
+    }
+
     /// <summary>Runs the drill. Failures and a cancellation are recorded in the report, and never thrown.</summary>
     public async Task<DrillReport> RunAsync(CancellationToken cancellationToken)
     {
@@ -79,7 +86,13 @@ internal sealed class Drill
         {
             foreach (var name in AppFinder.FindOmitted(topology, _session.Apps))
             {
-                Progress.Warn($"{name} references {topology.Name}, but isn't part of the drill, because it wasn't running.");
+                var reason = topology.Services.GetState(name) is { ExitCode: 0 } ? "it has finished" : "it wasn't running";
+                Progress.Warn($"{name} references {topology.Name}, but isn't part of the drill, because {reason}.");
+            }
+
+            if (topology.Plan.IsPersistent && topology.Resource.Settings.FirstPort is { } port)
+            {
+                Progress.Warn($"A client that connects to port {port} directly bypasses the faults, and uses the original data.");
             }
 
             Progress.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Configuration;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Recording;
@@ -219,7 +220,7 @@ internal sealed class DrillSession(
         }
 
         var stopping = Servers.StopCopyAsync(shutdown);
-        if (options.IsStandalone)
+        if (options.IsStandalone && !apps.Any(app => app.IsManaged && NodeLifetime.IsPersistent(app.Resource!)))
         {
             await stopping.ConfigureAwait(false);
             return;

@@ -18,6 +18,9 @@ internal sealed class RequestSurvey(DrillSession session)
     /// <summary>The time after which no more requests are measured. It applies separately to listed and discovered requests.</summary>
     private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(10);
 
+    /// <summary>The most that one visit counts toward <see cref="CrawlTime"/>, so that one slow page doesn't end the discovery.</summary>
+    private static readonly TimeSpan MaxCharge = TimeSpan.FromSeconds(4);
+
     private readonly TrafficMeter _meter = new(session);
 
     public List<Measurement> Measurements { get; } = [];
@@ -84,7 +87,8 @@ internal sealed class RequestSurvey(DrillSession session)
         bool Writes(DrilledApp app) => Measurements.Exists(one => one.Reach.App == app.Name && one.Reach.Kind == ReachKind.Writes);
         foreach (var (app, single) in cached.FindAll(one => !Writes(one.App)).Take(MaxKept.Total))
         {
-            await VaryAsync(app, single, route: null, limit).ConfigureAwait(false);
+            // The user chose the request's values, so only a parameter is added.
+            await VaryAsync(app, single, UniqueRequests.Create(single.Request, route: null).Take(1), limit).ConfigureAwait(false);
         }
     }
 
@@ -92,11 +96,13 @@ internal sealed class RequestSurvey(DrillSession session)
     private async Task<List<Sighting>> CrawlAsync(CancellationToken cancellationToken)
     {
         List<Sighting> sightings = [];
-        var start = Time.GetTimestamp();
-        while (Time.GetElapsedTime(start) < (sightings.Exists(one => one.Commands.Length > 0) ? CrawlTime.Normal : CrawlTime.Max)
+        var spent = TimeSpan.Zero;
+        while (spent < (sightings.Exists(one => one.Commands.Length > 0) ? CrawlTime.Normal : CrawlTime.Max)
             && Crawlers.Where(one => !one.Value.IsDone).OrderBy(one => one.Value.Visits.Count).FirstOrDefault() is ({ } app, { } crawler))
         {
+            var start = Time.GetTimestamp();
             var (visit, usage) = await _meter.ObserveAsync(app, () => crawler.VisitNextAsync(cancellationToken)).ConfigureAwait(false);
+            spent += new[] { Time.GetElapsedTime(start), MaxCharge }.Min();
             if (visit is { IsSuccess: true } && usage.Commands.Count > 0)
             {
                 sightings.Add(new(app, visit, [.. usage.Commands.Keys.Except(_meter.Background)]));
@@ -110,7 +116,7 @@ internal sealed class RequestSurvey(DrillSession session)
     {
         // Each different use of Redis comes before a second example of any.
         var ordered = sightings.OrderBy(one => one.Commands.Length == 0).DistinctBy(one => (one.App, Targets.GetShape(one.Visit.Target)))
-            .Where(one => !one.App.Labels.Contains(one.Visit.Request.Label))
+            .DistinctBy(one => (one.App, one.Visit.Request.Label)).Where(one => !one.App.Labels.Contains(one.Visit.Request.Label))
             .GroupBy(one => (one.App, string.Join(' ', one.Commands.Select(command => $"{command}").Order(StringComparer.Ordinal))))
             .SelectMany(alike => alike.Index()).OrderBy(one => (one.Item.Commands.Length == 0, one.Index));
         List<(DrilledApp App, Visit Visit, SingleRequest Traffic, ReachKind Kind)> kept = [];
@@ -128,7 +134,7 @@ internal sealed class RequestSurvey(DrillSession session)
             {
                 kept.Add((app, visit, traffic, measured.Reach.Kind));
                 Added.Add((app, traffic));
-                Discovered.Add((visit.Site, visit.Request));
+                Discovered.Add((visit.Site, visit.Saved));
             }
 
             Measurements.AddRange(measured.Reach.Signals.Count > 0 ? [measured] : []);
@@ -136,17 +142,20 @@ internal sealed class RequestSurvey(DrillSession session)
 
         foreach (var (app, visit, traffic, _) in kept.Where(one => one.Kind != ReachKind.Writes))
         {
-            if (await VaryAsync(app, traffic, visit.Route, limit).ConfigureAwait(false) is { } variant)
+            var variants = UniqueRequests.Create(visit.Request, visit.Route);
+            if (await VaryAsync(app, traffic, variants, limit).ConfigureAwait(false) is { } kind)
             {
-                Discovered.Add((visit.Site, variant));
+                Discovered.AddRange(UniqueRequests.Create(visit.Saved, visit.Route).Where(one => one.Kind == kind)
+                    .Select(one => (visit.Site, one.Request)));
             }
         }
     }
 
-    /// <summary>Adds and returns the first variant of a request that writes each time. Returns null if there is none.</summary>
-    private async Task<DrillRequest?> VaryAsync(DrilledApp app, SingleRequest original, string? route, CancellationToken limit)
+    /// <summary>Adds the first variant of a request that writes each time. Returns its kind, or null if there is none.</summary>
+    private async Task<string?> VaryAsync(
+        DrilledApp app, SingleRequest original, IEnumerable<(string, DrillRequest)> variants, CancellationToken limit)
     {
-        foreach (var (kind, request) in UniqueRequests.Create(original.Request, route))
+        foreach (var (kind, request) in variants)
         {
             var variant = original.With($"{original.Labels[0]} ({kind})", request);
             if (await _meter.MeasureAsync(app, new(variant), [], limit).ConfigureAwait(false)
@@ -154,7 +163,7 @@ internal sealed class RequestSurvey(DrillSession session)
             {
                 Measurements.Add(measured);
                 Added.Add((app, variant));
-                return request;
+                return kind;
             }
         }
 

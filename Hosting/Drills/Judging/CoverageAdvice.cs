@@ -15,7 +15,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
 
     /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
-    public string? Obstacle => BrokenJourneys.FirstOrDefault() is { } broken ? $"a journey fails without a fault: {broken}"
+    public string? Obstacle => options.MissingSteps.Concat(BrokenJourneys).FirstOrDefault() is { } broken
+            ? $"a journey fails without a fault: {broken}"
         : !WatchesRedis ? "there was nothing to watch"
         : options.HasBudget && Apps.All(app => app.Requests.Count == 0) ? "it has a budget, but no request to measure"
         : !options.IsStandalone ? null
@@ -28,7 +29,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     /// <summary>Matches the keys of sessions, locks, and the like, and the tags of HybridCache and FusionCache.</summary>
     [GeneratedRegex(
-        @"sess|\block|token|ticket|auth|limit|cart|basket|DataProtection|__MSFT_HCT|__fc:",
+        @"sess|\block|token|ticket|auth\b|authentic|limit|cart|basket|DataProtection|__MSFT_HCT|__fc:",
         RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
     private static partial Regex NotCached { get; }
 
@@ -47,7 +48,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         from label in app.Requests.Keys
         from result in baseline.First.GetRequests(label)
         where result.Status == RequestResult.Stale || (baseline.FailingRequests.ContainsKey(label)
-            && (result.Status == RequestResult.LacksText || result is { LacksSession: true, Status: not RequestResult.NeedsLogin }))
+            && result is { Status: RequestResult.LacksText } or { IsSkipped: true }
+                or { LacksSession: true, Status: not RequestResult.NeedsLogin })
         select $"{label} {result.Status}";
 
     /// <summary>Gets a value indicating whether a login or a memory tier hides all use of Redis except for a backplane.</summary>
@@ -70,6 +72,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             ? null
             : " Those results are inconclusive.";
         return !baseline.IsRunning ? $"{app.Name} isn't running. Check its console log."
+            : !baseline.WatchesRedis && app.HasOnlyErrors ? $"{app.Name} returns only errors, so it has no verdict. Check its console log."
             : !baseline.WatchesRedis ? $"{app.Name} is idle, so no scenario covers it.{consequence}"
             : WriteScenarios.Length > 0 && Obstacles.FindGap(judge, app, ScenarioTraits.AffectsOnlyWrites, options) is not null
                 ? $"{app.Name} doesn't write regularly, so it isn't covered in {string.Join(" or ", WriteScenarios.AsEnumerable())}."
@@ -80,7 +83,14 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
     private IEnumerable<string> GetSteps(bool isShort)
     {
         var file = facts.SavedPath is null ? "an .http file" : "a copy of the saved file";
-        foreach (var app in Apps.Where(app => judge.GetBaseline(app).FailingRequests.Count > 0))
+        if (options.MissingSteps.Count > 0)
+        {
+            yield return "Follow the warning about the skipped requests, or remove them from the file.";
+            yield break;
+        }
+
+        foreach (var app in Apps.Where(app => judge.GetBaseline(app).FailingRequests.Keys
+            .Except(facts.Requests.Where(one => one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any()))
         {
             yield return $"Correct or remove the requests to {app.Name} that fail without a fault, or check its console log.";
         }

@@ -104,8 +104,9 @@ internal static class Impacts
             var (sent, were) = (Units.Count(request.Sent, "request"), request.Slow == 1 ? "was" : "were");
             var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"
                 : $"{request.Failed} of {sent} failed{(request.Slow > 0 ? $", and {request.Slow} {were} slow" : null)}";
-            yield return $"{request.Request}: {counts}. The slowest took {Units.Time(request.MaxMilliseconds / 1000.0)}, "
-                + $"against {Units.Time(request.BaselineMilliseconds / 1000.0)} normally."
+            var latency = $" The slowest took {Units.Time(request.MaxMilliseconds / 1000.0)}, "
+                + $"against {Units.Time(request.BaselineMilliseconds / 1000.0)} normally.";
+            yield return $"{request.Request}: {counts}.{(request.MaxMilliseconds >= request.BaselineMilliseconds ? latency : null)}"
                 + Mention(request, RequestResult.SignedOut, " The user was signed out.")
                 + Mention(request, RequestResult.Stale, " The user saw stale data.");
         }

@@ -6,6 +6,9 @@ namespace RedisTopologies.Hosting.Drills.Judging;
 /// <summary>Combines all trials of a scenario into one verdict for an app. No trial's evidence is dropped.</summary>
 internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline app)
 {
+    /// <summary>The evidence of a scenario that didn't run. The live page recognizes this text too.</summary>
+    public const string EndedEarly = "The drill ended early.";
+
     /// <summary>The maximum number of failures that a finding lists.</summary>
     private const int MaxFailures = 5;
 
@@ -32,7 +35,7 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
 
         var trial = judge.Timeline.FindTrial(scenario);
         return trial?.Error is { } error ? Accept(Verdict.Create(app, scenario, DrillOutcome.Inconclusive, error))
-            : isFinal ? Verdict.Create(app, scenario, DrillOutcome.Inconclusive, "The drill ended early.")
+            : isFinal ? Verdict.Create(app, scenario, DrillOutcome.Inconclusive, EndedEarly)
             : Verdict.Create(app, scenario, trial is null ? DrillOutcome.Pending : DrillOutcome.Running);
     }
 
@@ -122,7 +125,7 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
 
             // An app whose own requests fail may be idle only because it's broken.
             IsUncovered = outcome == DrillOutcome.Inconclusive && !doubts.Except(tries.Select(FindGap)).Any()
-                && shown.Trial.Baseline.FailingRequests.Count == 0,
+                && shown.Trial.Baseline.FailingRequests.Count == 0 && !app.HasOnlyErrors,
             Seconds = outcome is DrillOutcome.Passed or DrillOutcome.Failed
                 ? (int)((timed.RecoveredAt ?? timed.Trial.Now) - timed.Trial.Phase.FaultEnd)
                 : null,

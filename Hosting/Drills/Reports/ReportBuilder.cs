@@ -36,7 +36,8 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             Name = name,
             Outcome = outcome,
             Summary = summary + (affected == 0 ? null : $" Users were affected in {Units.Count(affected, "scenario")}.")
-                + (options.IsStandalone && abortReason is null ? DescribeGaps(results) : null),
+                + (options.IsStandalone && abortReason is null ? DescribeGaps(results) : null)
+                + (options.Omissions.Count > 0 && abortReason is null ? $" Left out: {string.Join(", ", options.Omissions)}." : null),
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
             Results = results,

@@ -9,7 +9,7 @@ internal static class ReportGrid
 
     /// <summary>Determines whether any scenario ran. None does if the drill stops at the coverage check.</summary>
     public static bool HasResults(DrillReport report) => report.Results
-        .Any(result => result is not { Outcome: DrillOutcome.Inconclusive, Evidence: ["The drill ended early."] });
+        .Any(result => result is not { Outcome: DrillOutcome.Inconclusive, Evidence: [Judging.Verdicts.EndedEarly] });
 
     /// <summary>Returns a row of headings, followed by a row for each scenario.</summary>
     public static string[][] GetRows(DrillReport report)

@@ -14,8 +14,8 @@ internal sealed class RequestLoop(ITraffic traffic)
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(125);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, List<RequestResult>> _results =
-        traffic.Labels.ToDictionary(one => one, _ => new List<RequestResult>());
+    private readonly Dictionary<string, List<(double Pass, RequestResult Result)>> _results =
+        traffic.Labels.ToDictionary(one => one, _ => new List<(double, RequestResult)>());
 
     private int _retries;
 
@@ -40,7 +40,9 @@ internal sealed class RequestLoop(ITraffic traffic)
         using var timer = new PeriodicTimer(Interval, clock.Time);
         do
         {
-            _ = IsPaused ? null : traffic.RunAsync((label, send) => RecordAsync(_results[label], send, clock, stopping), stopping);
+            // Every request of a journey counts from the start of its pass, so that a slow one can't move the others past a fault.
+            var start = clock.Now;
+            _ = IsPaused ? null : traffic.RunAsync((label, send) => RecordAsync(label, start, send, clock, stopping), stopping);
         }
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false));
     }
@@ -74,25 +76,25 @@ internal sealed class RequestLoop(ITraffic traffic)
         lock (_gate)
         {
             results.Clear();
-            results.AddRange(_results[label]
-                .Select(result => result.Status is null ? result with { Duration = clock.GetElapsed(result.Start) } : result));
+            results.AddRange(_results[label].OrderBy(one => one.Pass).Select(one => new RequestResult(
+                one.Pass, one.Result.Status is null ? clock.GetElapsed(one.Result.Start) : one.Result.Duration, one.Result.Status)));
         }
     }
 
     private async Task<RequestResult> RecordAsync(
-        List<RequestResult> results, Func<CancellationToken, Task<string>> send, DrillClock clock, CancellationToken stopping)
+        string label, double start, Func<CancellationToken, Task<string>> send, DrillClock clock, CancellationToken stopping)
     {
-        var (start, index) = (clock.Now, 0);
+        var (results, index) = (_results[label], 0);
         lock (_gate)
         {
             index = results.Count;
-            results.Add(new(start, Duration: 0, Status: null));
+            results.Add((start, new(clock.Now, Duration: 0, Status: null)));
         }
 
         var result = await SendOnceAsync(send, clock, stopping).ConfigureAwait(false);
         lock (_gate)
         {
-            results[index] = result with { Start = start };
+            results[index] = (start, result);
         }
 
         while (result.Status is ['5', _, _] && clock.GetElapsed(start) < (Interval - RetryDelay).TotalSeconds

@@ -1,5 +1,6 @@
 using RedisTopologies.Hosting.Drills.Requests.HttpFiles;
 using RedisTopologies.Hosting.Drills.Requests.Journeys;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Requests;
 
@@ -52,6 +53,17 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
         }
     }
 
+    private static void RecordSkipped(HttpFile file, DrillOptions options)
+    {
+        if (file.Requests.Where(request => request.Error is not null).ToList() is [_, ..] skipped)
+        {
+            options.Omissions.Add(Units.Count(skipped.Count, "skipped request"));
+            options.MissingSteps.AddRange(skipped
+                .Where(one => one.HasExpectation || one.SignsIn == true || (SignInRules.LooksLikeSignIn(one.Request) && !one.IsRemote))
+                .Select(one => $"{one.Title} in line {one.Line} is skipped"));
+        }
+    }
+
     private List<(IResource Resource, ITraffic Traffic)> Read(
         RequestSource source, DrillOptions options, TimeProvider time, Action<string> warn)
     {
@@ -72,6 +84,7 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
             receivers.ToDictionary(one => one.Key, one => GetOrigin(one.Value)!),
             [.. _servers.SelectMany(GetEndpoints).Select(endpoint => new Uri(endpoint.Url))],
             time);
+        RecordSkipped(file, options);
         var planner = new JourneyPlanner(file, context, alwaysSignsIn: options.IsStandalone);
         file.Report(warn);
 

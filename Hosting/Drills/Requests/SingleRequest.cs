@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Drills.Timeline;
+
 namespace RedisTopologies.Hosting.Drills.Requests;
 
 /// <summary>Represents an HTTP request that doesn't depend on any other.</summary>
@@ -10,6 +12,9 @@ internal sealed class SingleRequest(string label, DrillRequest request, string o
     /// <summary>Gets a value indicating whether the latest response asked the visitor to sign in.</summary>
     public bool NeedsLogin { get; private set; }
 
+    /// <summary>Gets or sets a value indicating whether a redirect to a login page counts as a failure.</summary>
+    public bool FailsAtLogin { get; set; }
+
     /// <summary>Returns traffic that sends another request as the same visitor.</summary>
     public SingleRequest With(string otherLabel, DrillRequest other) => new(otherLabel, other, origin, visitor, time);
 
@@ -17,6 +22,6 @@ internal sealed class SingleRequest(string label, DrillRequest request, string o
     {
         var reply = await visitor.SendAsync(request.CreateMessage(origin, time), token).ConfigureAwait(false);
         NeedsLogin = reply.NeedsLogin;
-        return reply.Status;
+        return FailsAtLogin && reply.NeedsLogin ? RequestResult.NeedsLogin : reply.Status;
     });
 }

@@ -13,7 +13,7 @@ namespace RedisTopologies.Hosting.Drills.Servers;
 
 /// <summary>
 /// Operates the servers that the apps use during a drill. For a single server, these are two hidden servers with a copy of its data, so
-/// the server itself is never changed. For a topology, they are its own nodes.
+/// the original data is never changed. For a topology, they are its own nodes.
 /// </summary>
 internal sealed class DrillServers(RunningTopology topology)
 {

@@ -39,6 +39,9 @@ internal sealed record AppTimeline(string Name)
     /// </summary>
     public double? ReadyTime { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether discovery got a server error from the app, and no successful response.</summary>
+    public bool HasOnlyErrors { get; set; }
+
     /// <summary>Gets the times at which the drill started the app or one of its replicas.</summary>
     public List<double> Starts { get; init; } = [];
 

@@ -36,11 +36,13 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
 
     internal bool HasStatusCode => Status is [>= '1' and <= '5', _, _];
 
+    internal bool IsSkipped => HasPrefix(Skipped);
+
     internal bool LacksSession => Status is SignedOut or NeedsLogin || HasPrefix(CannotSignIn);
 
     /// <summary>Gets a value indicating whether the app responded, either to this request or to the one that prevented it.</summary>
     internal bool IsResponse => HasStatusCode || Status is Completed or Stale or LacksText
-        || ((LacksSession || HasPrefix(Skipped)) && !Status!.EndsWith(NoResponse, StringComparison.Ordinal));
+        || ((LacksSession || IsSkipped) && !Status!.EndsWith(NoResponse, StringComparison.Ordinal));
 
     private bool HasPrefix(string prefix) => Status?.StartsWith(prefix, StringComparison.Ordinal) == true;
 }

@@ -33,6 +33,20 @@ public sealed class CoverageTests
         Assert.Equal(DrillOutcome.Failed, Create(Reader).Trial(DrillScenario.FullMemory, _ => failing).Report.Outcome);
     }
 
+    [Theory]
+    [InlineData("/login", "a journey fails without a fault: POST /login in line 3 is skipped")]
+    [InlineData("/notes", null)]
+    public void A_missing_secret_is_never_a_plain_pass(string path, string? obstacle)
+    {
+        using var file = new Requests.PlannedFile();
+        var drill = Create(new()).Trial(_ => new());
+
+        file.Plan($"GET /\n###\nPOST {path}\n\n" + "{{secret}}", drill.Options);
+
+        Assert.Equal(obstacle, new CoverageAdvice(drill.Judge, new(), drill.Options, DrillScenario.All).Obstacle);
+        Assert.EndsWith("Left out: 1 skipped request.", drill.Report.Summary);
+    }
+
     [Fact]
     public void A_drill_that_cannot_reach_a_verdict_stops_with_the_next_step()
     {

@@ -27,6 +27,7 @@ public sealed class CrawlerTests
                 <a href="/Account/LogOff">Bye</a> <a href="/bye"><b>Sign</b> out</a> <a href="/?action=logout">Bye</a>
                 <a href="/leave">Bye</a>
                 <a href="/cache/clearAll">Go</a> <a href="/items/1" data-method="delete">Go</a> <a href="mailto:a@example.com">Mail</a>
+                <a href="/dropdb">Go</a> <a href="/a?route=account/logout">Go</a> <a href="/orders/5">Cancel order</a>
                 <script>const link = '<a href="/scripted">';</script> <form action="/search"></form> <form method="post"></form>
                 """),
             "/old" => Results.Redirect("/new"),
@@ -54,7 +55,7 @@ public sealed class CrawlerTests
                     """);
         });
 
-        var file = RequestFile.Write("cache", [.. crawler.Visits.Select(visit => (visit.Site, visit.Request))], crawler.Suggestions);
+        var file = RequestFile.Write("cache", [.. crawler.Visits.Select(visit => (visit.Site, visit.Saved))], [.. crawler.Suggestions]);
 
         Assert.Equal("/admin", Assert.Single(crawler.Visits, visit => !visit.IsSuccess).Target);
         Assert.DoesNotMatch(
@@ -75,16 +76,22 @@ public sealed class CrawlerTests
                   { "$ref": "#/components/parameters/P" }, { "name": "sort", "in": "query" },
                   { "name": "size", "in": "query", "required": true, "schema": { "type": "integer", "default": 20 } }] },
                 "post": { "requestBody": { "content": { "application/json": { "schema": { "$ref": "#/components/schemas/Item" } } } } } },
+              "/users/{owner}": { "get": { "parameters": [{ "name": "owner", "in": "path" }] } },
               "/items/reset": { "get": {} }, "/loop": { "$ref": "#/paths/~1loop" } },
               "components": { "parameters": { "P": { "$ref": "#/components/parameters/P" } }, "schemas": {
                 "A": { "$ref": "#/components/schemas/B" }, "B": { "$ref": "#/components/schemas/A" },
                 "Item": { "type": "object", "properties": { "parent": { "$ref": "#/components/schemas/Item" } } } } } }
             """;
         var crawler = await CrawlAsync(request =>
-            Results.Text(request.Path == "/openapi/v1.json" ? document : request.Path == "/api/items" ? """{"data":[{"id":42}]}""" : "{"));
+            Results.Text(request.Path == "/openapi/v1.json" ? document
+                : request.Path == "/api/items" ? """{"data":[{"id":42,"owner":"ann"}]}"""
+                : "{"));
 
-        Assert.Equal(["GET /", "GET /api/items?size=20", "GET /api/items/42"], _received);
-        Message.Names(RequestFile.Write("cache", [], crawler.Suggestions), "// DELETE {{web}}/api/items/1", """// {"parent":{}}""");
+        Assert.Equal(["GET /", "GET /api/items?size=20", "GET /api/items/42", "GET /api/users/ann"], _received);
+        Assert.Equal(
+            "GET /api/users/{owner} /api/users/{{value}}", $"{crawler.Visits[^1].Request.Label} {crawler.Visits[^1].Saved.Target}");
+        Message.Names(
+            RequestFile.Write("cache", [], [.. crawler.Suggestions]), "// DELETE {{web}}/api/items/1", """// {"parent":{}}""");
     }
 
     [Theory]

@@ -35,10 +35,10 @@ public sealed class DrillFindingTests
             failure.Message, "1 finding", "StackExchange.Redis 2.", "GET /orders returns 500", "QUIT", "customer:*", report.Path!);
 
         var paths = Directory.GetFiles(application.Reports.Path).Order().ToArray();
-        Assert.Equal(report.Causes, ReplayTests.Replay(paths[2]).Causes);
-        using var timeline = new StreamReader(new GZipStream(File.OpenRead(paths[2]), CompressionMode.Decompress));
+        Assert.Equal(report.Causes, ReplayTests.Replay(paths[^1]).Causes);
+        using var timeline = new StreamReader(new GZipStream(File.OpenRead(paths[^1]), CompressionMode.Decompress));
         string[] files = [.. paths[..^1].Select(File.ReadAllText), await timeline.ReadToEndAsync()];
-        Assert.Equal((3, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
+        Assert.Equal((5, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
         Assert.All(files, file => Assert.DoesNotMatch($"secret-value|ann@|{TestApplication.Password}", file));
         await application.Cache.Nodes[0].KillAsync();
         await application.Cache.RecoverAsync();

@@ -38,6 +38,8 @@ internal sealed class FileRequest(HttpSection section, DrillRequest request)
 
     public bool KeepsCookies { get; } = section.GetDirective("no-cookie-jar") is null;
 
+    public bool HasExpectation { get; } = section.GetDirective("expect") is not null;
+
     public bool HasScript => section.HasScript;
 
     public IEnumerable<FileRequest> Dependencies => References.Values.Append(Page).OfType<FileRequest>();
