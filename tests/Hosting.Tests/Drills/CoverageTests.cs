@@ -1,7 +1,6 @@
 using RedisTopologies;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
-using TestServers;
 
 namespace Hosting.Tests.Drills;
 

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Discovery;
-using TestServers;
 
 namespace Hosting.Tests.Drills;
 

@@ -1,5 +1,4 @@
 using RedisTopologies;
-using TestServers;
 
 namespace Hosting.Tests.Drills;
 
