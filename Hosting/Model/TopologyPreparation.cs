@@ -3,6 +3,7 @@ using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Commands;
 using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Drills.CommandLine;
 using RedisTopologies.Hosting.Encryption;
 using RedisTopologies.Hosting.Forwarding;
 using RedisTopologies.Hosting.Handles;
@@ -20,8 +21,12 @@ namespace RedisTopologies.Hosting.Model;
 /// <see cref="HandleCompletion"/>, so the settings are final.
 /// </remarks>
 internal sealed class TopologyPreparation(
-    IDistributedApplicationBuilder builder, AppHostServices services, RunningTopologies topologies, Gateway gateway, DrillSlots drills)
-    : IDistributedApplicationEventingSubscriber
+    IDistributedApplicationBuilder builder,
+    AppHostServices services,
+    RunningTopologies topologies,
+    Gateway gateway,
+    DrillSlots drills,
+    DrillConsole? console = null) : IDistributedApplicationEventingSubscriber
 {
     private readonly ILogger _logger = services.Loggers.CreateLogger(HostingLog.Category);
 
@@ -92,7 +97,9 @@ internal sealed class TopologyPreparation(
     private TopologyPlan CreateNodes(RedisTopologyResource resource)
     {
         var plan = resource.NodesInModel!.Complete();
-        DataImport.RunIfNeeded(plan, _logger);
+
+        // --drill hides the log, but the user must learn where the data is.
+        DataImport.RunIfNeeded(plan, console ?? _logger);
         if (plan.Tls is { IsGenerated: true } tls)
         {
             CertificateTrust.Add(services.Model, plan.Name, tls.Server);

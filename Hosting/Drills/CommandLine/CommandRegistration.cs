@@ -34,7 +34,7 @@ internal static class CommandRegistration
             : throw new DistributedApplicationException("A drill runs the application, so it can't be combined with publishing."));
         builder.Configuration.AddInMemoryCollection(process.ExitOnError(line.FindLostSettings));
         builder.Configuration[InteractivitySetting] = bool.FalseString;
-        builder.Services.AddSingleton(process);
+        builder.Services.AddSingleton(process).AddSingleton(console);
         builder.Services.AddSingleton<IHostLifetime>(services => new DrillLifetime(services, process, () =>
             new StandaloneDrill(new(line, services.GetService<DrillSlots>()?.All ?? [], builder.AppHostDirectory), console)));
         DeveloperTrust.Add(builder);

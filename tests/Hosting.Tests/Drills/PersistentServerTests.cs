@@ -77,6 +77,7 @@ public sealed class PersistentServerTests : IDisposable
                 await ContainerEngine.RunAsync("kill", Original);
             }
 
+            var saved = isRunning ? null : await ReadSnapshotAsync();
             HashSet<string> servers = [];
             foreach (var expected in (int[])[11, 12])
             {
@@ -95,8 +96,14 @@ public sealed class PersistentServerTests : IDisposable
                 await (isRunning ? AskOriginalAsync("SAVE") : Task.CompletedTask);
             }
 
-            // Aspire itself would replace a stopped container.
-            await (isRunning ? Task.CompletedTask : ContainerEngine.RunAsync("start", Original));
+            // Aspire itself would replace a stopped container, and may have removed its network.
+            if (!isRunning)
+            {
+                Assert.Equal(id.Append(Assert.Single(servers)).Order(), (await ListContainersAsync()).Order());
+                Assert.Equal(saved, await ReadSnapshotAsync());
+                return;
+            }
+
             await (await StartAsync(Declare)).DisposeAsync();
             Assert.Equal(id.Append(Assert.Single(servers)).Order(), (await ListContainersAsync()).Order());
             Assert.Equal(("10", "1"), (await AskOriginalAsync("GET runs"), await AskOriginalAsync("DBSIZE")));
@@ -132,6 +139,13 @@ public sealed class PersistentServerTests : IDisposable
     private async Task<string[]> ListContainersAsync() =>
         (await ContainerEngine.RunAsync("ps", "--all", "--quiet", "--no-trunc", "--filter", $"name={_hash[..8]}"))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private async Task<byte[]> ReadSnapshotAsync()
+    {
+        using var copy = new TemporaryDirectory();
+        await ContainerEngine.RunAsync("cp", $"{Original}:/data/dump.rdb", copy.Path);
+        return await File.ReadAllBytesAsync(Path.Combine(copy.Path, "dump.rdb"));
+    }
 
     private async Task<string> AskOriginalAsync(string command) => (await ContainerEngine.RunAsync(
         "exec", Original, "sh", "-c", $"REDISCLI_AUTH=$REDIS_PASSWORD redis-cli {command}")).Trim();
