@@ -46,6 +46,9 @@ public sealed record DrillRequestImpact
     /// <summary>Gets the number of other requests that took much longer than in the baseline.</summary>
     public int Slow { get; init; }
 
+    /// <summary>Gets the number of requests that earlier steps of their journey held up until the fault had ended.</summary>
+    public int HeldUp { get; init; }
+
     /// <summary>Gets the median latency without a fault, in milliseconds.</summary>
     public int BaselineMilliseconds { get; init; }
 

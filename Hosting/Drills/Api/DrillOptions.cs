@@ -89,7 +89,7 @@ public sealed class DrillOptions
     /// <summary>Gets phrases that name what this drill leaves out, such as skipped requests. Its summary lists them.</summary>
     internal List<string> Omissions { get; } = [];
 
-    /// <summary>Gets the skipped requests without which a pass would mislead, such as a sign-in whose password is missing.</summary>
+    /// <summary>Gets an error for each skipped request without which a pass would mislead, such as a sign-in.</summary>
     internal List<string> MissingSteps { get; } = [];
 
     internal bool DiscoversFirst => Discover ?? (IsStandalone && Requests.Count == 0 && Traffic is null);

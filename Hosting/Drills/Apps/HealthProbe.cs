@@ -29,7 +29,7 @@ internal static class HealthProbe
         if (key.Split('_') is [var name, var endpoint, .. var path, var status, "check"] && name == resource.Name && path is [['/', ..], ..]
             && (resource as IResourceWithEndpoints)?.GetEndpoint(endpoint) is { Exists: true, Url: var origin })
         {
-            var reply = await Visitor.WithoutCookies.SendAsync(new(HttpMethod.Get, origin + string.Join('_', path)), token)
+            var reply = await Visitor.ForHealthChecks.SendAsync(new(HttpMethod.Get, origin + string.Join('_', path)), token)
                 .ConfigureAwait(false);
 
             // Aspire's own check follows redirects.

@@ -27,7 +27,7 @@ internal sealed class RequestBaseline
         (Count, Median) = (results.Count, successes[successes.Length / 2].Duration);
         SlowAfter = (2 * Median) + NoticeableDelay;
         StallsAfter = Math.Max(MinStall, Median * StallFactor);
-        Max = successes[^1].Duration;
+        (Max, MaxWait) = (successes[^1].Duration, results.Max(result => result.Wait));
         FailedShare = (double)results.Count(IsFailed) / Count;
         BadShare = (double)results.Count(IsBad) / Count;
         SlowShare = (double)results.Count(IsSlow) / Count;
@@ -38,6 +38,9 @@ internal sealed class RequestBaseline
     public double Median { get; }
 
     public double Max { get; }
+
+    /// <summary>Gets the longest time that the request waited for earlier steps of its journey.</summary>
+    public double MaxWait { get; }
 
     /// <summary>Gets the duration above which users notice a delay.</summary>
     public double SlowAfter { get; }

@@ -138,7 +138,8 @@ internal sealed class Crawler(Site site, TimeProvider time)
 
         foreach (var (index, form) in page.Forms.Index())
         {
-            var fields = string.Join('&', form.Fields.Distinct().Select(name => $"{Uri.EscapeDataString(name)}="));
+            var fields = string.Join('&', form.Fields.Distinct().Select(name =>
+                $"{Uri.EscapeDataString(name)}={(name.EndsWith("password", StringComparison.OrdinalIgnoreCase) ? "{{password}}" : null)}"));
             if (site.GetTarget(form.Action) is { } action)
             {
                 Suggest(form.Method == "GET"

@@ -11,10 +11,12 @@ internal static class RequestFile
         [
             $"# Requests that reach {redis}. Copy this file to your solution, edit it, and pass it to a drill with --requests.",
             "# To use a suggestion, remove the // from its lines. A drill then sends it every second, and its effects are real.",
+            "# Keep secrets out of this file. For example, the environment variable DRILL_VAR_PASSWORD sets the variable password.",
             .. requests.Select(one => one.Site).Union(suggestions.Select(one => one.Site))
                 .Select(site => $"@{GetVariable(site)} = {site.Origin}"),
             .. requests.SelectMany(one => GetLines(one.Site, one.Request).Prepend("\n###")),
-            .. suggestions.SelectMany(one => GetLines(one).Select(line => $"// {line}".TrimEnd()).Prepend($"\n###\n# {one.Reason}")),
+            .. suggestions.OrderBy(one => !one.IsSignIn)
+                .SelectMany(one => GetLines(one).Select(line => $"// {line}".TrimEnd()).Prepend($"\n###\n# {one.Reason}")),
         ];
 
         // Each hidden value gets its own variable, so that a drill asks for it by name.

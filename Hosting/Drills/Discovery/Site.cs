@@ -15,6 +15,9 @@ internal sealed record Site(string Name, string Origin)
     /// <summary>Gets a value indicating whether a health check has shown that the resource is listening.</summary>
     public bool IsReady { get; init; }
 
+    /// <inheritdoc cref="DrillRequest.KeepsAlive"/>
+    public bool KeepsAlive { get; init; }
+
     /// <summary>Returns the path and query of a URL, or null if it leads anywhere else.</summary>
     public string? GetTarget(Uri url) =>
         Uri.Compare(url, new(Origin), UriComponents.SchemeAndServer, UriFormat.UriEscaped, StringComparison.OrdinalIgnoreCase) == 0
@@ -37,7 +40,7 @@ internal sealed record Visit(Site Site, string Target, string? Status)
 
     public bool IsSuccess => !NeedsLogin && Status is ['2' or '3', _, _];
 
-    public DrillRequest Request => new("GET", Target) { Template = Route ?? Targets.GetTemplate(Target) };
+    public DrillRequest Request => new("GET", Target) { Template = Route ?? Targets.GetTemplate(Target), KeepsAlive = Site.KeepsAlive };
 
     /// <summary>Gets the request to save. Of the values that were taken from other responses, it keeps only IDs.</summary>
     public DrillRequest Saved { get; init; } = new("GET", Target);
@@ -51,4 +54,6 @@ internal sealed record Suggestion(Site Site, string Reason, DrillRequest Request
 {
     /// <summary>Gets the target of a form's page and the form's position on it, or null if the request isn't a form.</summary>
     public (string Page, int Number)? Form { get; init; }
+
+    public bool IsSignIn => Requests.Journeys.SignInRules.LooksLikeSignIn(Request);
 }

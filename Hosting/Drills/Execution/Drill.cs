@@ -61,13 +61,18 @@ internal sealed class Drill
     /// <summary>Gets the seconds for which the apps must run without a fault to confirm the findings, or null if there's no need.</summary>
     private double? ControlAge => Progress.Verdicts.Max(verdict => verdict.ControlAge);
 
-    /// <summary>Throws if no selected scenario applies, or if keys would be deleted from real data.</summary>
+    /// <summary>Throws if no selected scenario applies, a journey is incomplete, or keys would be deleted from real data.</summary>
     public static void Validate(TopologyPlan plan, DrillOptions options)
     {
         if (options.Scenarios.All(one => one.Definition.GetSkipReason(plan) is not null))
         {
             var reasons = options.Scenarios.Distinct().Select(one => $"{one.Name}: {one.Definition.GetSkipReason(plan)}");
             throw new DistributedApplicationException($"No selected scenario applies to {plan.Name}. {string.Join(' ', reasons)}");
+        }
+
+        if (options.MissingSteps is [var missing, ..])
+        {
+            throw new DistributedApplicationException(missing);
         }
 
         if (options.DeleteKeys.Count > 0 && plan.DrillServers.Count == 0)

@@ -50,7 +50,13 @@ internal sealed class RequestSurvey(DrillSession session)
         foreach (var app in session.Candidates.Where(app => discovers && app is { Origin: not null, IsRunning: true }))
         {
             var urls = app.Instances.Values.SelectMany(instance => instance.Urls, (_, url) => url.Url);
-            Crawlers[app] = new(new(app.Name, app.Origin!) { Urls = [.. urls], IsReady = app.Health is not null || !app.UsesRedis }, Time);
+            var site = new Site(app.Name, app.Origin!)
+            {
+                Urls = [.. urls],
+                IsReady = app.Health is not null || !app.UsesRedis,
+                KeepsAlive = RequestPlan.KeepsAlive(app.Resource!),
+            };
+            Crawlers[app] = new(site, Time);
         }
 
         var start = Time.GetTimestamp();

@@ -15,8 +15,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
 
     /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
-    public string? Obstacle => options.MissingSteps.Concat(BrokenJourneys).FirstOrDefault() is { } broken
-            ? $"a journey fails without a fault: {broken}"
+    public string? Obstacle => BrokenJourneys.FirstOrDefault() is { } broken ? $"a journey fails without a fault: {broken}"
         : !WatchesRedis ? "there was nothing to watch"
         : options.HasBudget && Apps.All(app => app.Requests.Count == 0) ? "it has a budget, but no request to measure"
         : !options.IsStandalone ? null
@@ -83,12 +82,6 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
     private IEnumerable<string> GetSteps(bool isShort)
     {
         var file = facts.SavedPath is null ? "an .http file" : "a copy of the saved file";
-        if (options.MissingSteps.Count > 0)
-        {
-            yield return "Follow the warning about the skipped requests, or remove them from the file.";
-            yield break;
-        }
-
         foreach (var app in Apps.Where(app => judge.GetBaseline(app).FailingRequests.Keys
             .Except(facts.Requests.Where(one => one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any()))
         {
@@ -98,6 +91,11 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         if (BrokenJourneys.Any(one => one.EndsWith(RequestResult.Stale, StringComparison.Ordinal)))
         {
             yield return "Invalidate the cached value when it's written, or remove the @expect if a delay is intended.";
+        }
+
+        if (BrokenJourneys.Any())
+        {
+            yield break;
         }
 
         if (GetCacheStep() is { } step)
@@ -117,7 +115,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         }
         else if (isShort && facts.HasSites)
         {
-            var example = Apps.FirstOrDefault(app => app.Requests.Count > 0) ?? Apps[0];
+            var example = Apps.FirstOrDefault(app => app.Requests.Count > 0 && !judge.GetBaseline(app).WatchesWrites)
+                ?? Apps.MinBy(app => judge.GetBaseline(app).WatchesWrites)!;
             yield return $"List a request that writes to Redis, as in --requests \"{example.Name}:POST /orders\""
                 + (facts.HasDiscovered ? ". For Blazor or gRPC, set DrillOptions.Traffic." : ", or add --discover to look for requests.");
         }
@@ -139,7 +138,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     private string? GetCacheStep()
     {
-        var hiding = Apps.FirstOrDefault(HasHidingCache);
+        var hiding = Apps.Where(HasHidingCache).FirstOrDefault(app =>
+            Apps.Any(other => other.Requests.Count > 0 && (other.Name == app.Name || other.Dependencies.Contains(app.Name))));
         string[] keys =
         [
             .. Apps.Where(_ => facts.IsCopy).SelectMany(GetCacheKeys).Select(pattern => Untypable.Replace(pattern, "*"))
@@ -161,7 +161,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         var hasLocalCache = facts.LocalCaches.GetValueOrDefault(app.Name) is not null;
         var used = facts.Requests.Where(one => one.Kind >= (hasLocalCache ? ReachKind.Once : ReachKind.Reads))
             .SelectMany(one => one.Signals).Where(one => one.App == app.Name).Select(one => one.Signal)
-            .Concat(hasLocalCache && facts.Has(ReachKind.None) ? app.Signals : []);
+            .Concat(hasLocalCache && (!facts.HasDiscovered || facts.Has(ReachKind.None)) ? app.Signals : []);
         return
             from read in used
             where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !NotCached.IsMatch(read.Pattern!)

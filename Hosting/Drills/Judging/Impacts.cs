@@ -19,6 +19,9 @@ internal static class Impacts
     /// <summary>The number of standard deviations by which failures must exceed those in the baseline.</summary>
     private const double Deviations = 2;
 
+    /// <summary>The additional seconds from which a wait for earlier steps of a journey counts as impact.</summary>
+    private const double MinHoldUp = 1;
+
     public static DrillImpact Measure(Assessment assessment)
     {
         var (trial, phase) = (assessment.Trial, assessment.Trial.Phase);
@@ -51,15 +54,18 @@ internal static class Impacts
         var (start, ready) = (trial.Phase.Start, GetReadyTime(trial, all));
         RequestResult[] counted = [.. all.Where(result => result.Start >= ready && result.Start <= end).OrderBy(result => result.Duration)];
         var (failed, slow) = (counted.Count(normal.IsFailed), counted.Count(normal.IsSlow));
+        var heldUp = counted.Count(result => !normal.IsFailed(result) && result.Wait > normal.MaxWait + MinHoldUp
+            && result.Start < trial.Phase.FaultEnd && result.Start + result.Wait > trial.Phase.FaultEnd);
         return new()
         {
             Request = label,
-            IsAffected = failed > normal.GetExpected(normal.FailedShare, counted.Length, Deviations)
+            IsAffected = heldUp > 0 || failed > normal.GetExpected(normal.FailedShare, counted.Length, Deviations)
                 || slow > normal.GetExpected(normal.SlowShare, counted.Length, Deviations)
                 || counted.Any(result => result.Duration > Math.Max(normal.SlowAfter, 2 * normal.Max)),
             Sent = counted.Length,
             Failed = failed,
             Slow = slow,
+            HeldUp = heldUp,
             BaselineMilliseconds = GetMilliseconds(normal.Median),
             MedianMilliseconds = GetMilliseconds(counted.ElementAtOrDefault(counted.Length / 2)?.Duration ?? 0),
             MaxMilliseconds = GetMilliseconds(counted.LastOrDefault()?.Duration ?? 0),
@@ -99,7 +105,7 @@ internal static class Impacts
 
     private static IEnumerable<string> Summarize(DrillRequestImpact[] requests, DrillRequestImpact? health)
     {
-        foreach (var request in requests.Where(request => request.IsAffected))
+        foreach (var request in requests.Where(one => one.IsAffected && (one.HeldUp == 0 || one.Failed + one.Slow > 0)))
         {
             var (sent, were) = (Units.Count(request.Sent, "request"), request.Slow == 1 ? "was" : "were");
             var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"
@@ -109,6 +115,12 @@ internal static class Impacts
             yield return $"{request.Request}: {counts}.{(request.MaxMilliseconds >= request.BaselineMilliseconds ? latency : null)}"
                 + Mention(request, RequestResult.SignedOut, " The user was signed out.")
                 + Mention(request, RequestResult.Stale, " The user saw stale data.");
+        }
+
+        foreach (var request in requests.Where(request => request.HeldUp > 0))
+        {
+            yield return $"{request.Request}: earlier steps held up {request.HeldUp} of {Units.Count(request.Sent, "request")} until the "
+                + "fault had ended.";
         }
 
         if (!requests.Any(request => request.IsAffected))

@@ -33,6 +33,9 @@ internal sealed partial record DrillRequest(string Method, string Target)
     /// <summary>Gets the parts that can contain variables.</summary>
     public IEnumerable<string> Texts => [Target, .. Headers.Select(header => header.Value), Body ?? string.Empty];
 
+    /// <summary>Gets a value indicating whether the connection stays open for later requests.</summary>
+    public bool KeepsAlive { get; init; }
+
     /// <summary>Gets the target before its variables were replaced, or null if it has none.</summary>
     public string? Template { get; init; }
 
@@ -87,9 +90,7 @@ internal sealed partial record DrillRequest(string Method, string Target)
         var message = new HttpRequestMessage(new HttpMethod(Method), Target.StartsWith('/') ? origin + Target : $"{origin}/{Target}")
         {
             Content = body is null ? null : new ByteArrayContent([.. body]),
-
-            // With a new connection each time, the requests reach every replica of the resource.
-            Headers = { ConnectionClose = true },
+            Headers = { ConnectionClose = !KeepsAlive },
         };
         foreach (var (name, text) in Headers.Where(header => !header.Key.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
         {

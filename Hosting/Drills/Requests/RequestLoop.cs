@@ -40,7 +40,7 @@ internal sealed class RequestLoop(ITraffic traffic)
         using var timer = new PeriodicTimer(Interval, clock.Time);
         do
         {
-            // Every request of a journey counts from the start of its pass, so that a slow one can't move the others past a fault.
+            // Every request of a journey counts from the start of its pass, so that its impact includes those that were held up.
             var start = clock.Now;
             _ = IsPaused ? null : traffic.RunAsync((label, send) => RecordAsync(label, start, send, clock, stopping), stopping);
         }
@@ -77,7 +77,10 @@ internal sealed class RequestLoop(ITraffic traffic)
         {
             results.Clear();
             results.AddRange(_results[label].OrderBy(one => one.Pass).Select(one => new RequestResult(
-                one.Pass, one.Result.Status is null ? clock.GetElapsed(one.Result.Start) : one.Result.Duration, one.Result.Status)));
+                one.Pass, one.Result.Status is null ? clock.GetElapsed(one.Result.Start) : one.Result.Duration, one.Result.Status)
+            {
+                Wait = label == traffic.Labels[0] ? 0 : Math.Round(one.Result.Start - one.Pass, 2),
+            }));
         }
     }
 

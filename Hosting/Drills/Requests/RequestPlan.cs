@@ -23,6 +23,13 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
     /// <remarks>HTTPS is preferred, because an app may answer HTTP with a redirection that doesn't use Redis.</remarks>
     public static string? GetOrigin(IResource resource) => GetEndpoints(resource).MaxBy(endpoint => endpoint.Scheme == "https")?.Url;
 
+    /// <summary>Determines whether requests to a resource reuse their connections, as browsers and proxies do.</summary>
+    /// <remarks>
+    /// Work that follows a response, such as refreshing a session, delays the next request on its connection. However, only new connections
+    /// reach every replica or worker process.
+    /// </remarks>
+    public static bool KeepsAlive(IResource resource) => resource is ProjectResource && resource.GetReplicaCount() == 1;
+
     /// <summary>Returns the traffic of each resource, and warns about the requests that are skipped.</summary>
     /// <exception cref="DistributedApplicationException">A file or a resource can't be found, or a file is invalid.</exception>
     public ILookup<IResource, ITraffic> Resolve(DrillOptions options, TimeProvider time, Action<string> warn)
@@ -60,7 +67,7 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
             options.Omissions.Add(Units.Count(skipped.Count, "skipped request"));
             options.MissingSteps.AddRange(skipped
                 .Where(one => one.HasExpectation || one.SignsIn == true || (SignInRules.LooksLikeSignIn(one.Request) && !one.IsRemote))
-                .Select(one => $"{one.Title} in line {one.Line} is skipped"));
+                .Select(one => $"{one.Title} in line {one.Line} can't be sent, because {one.Error}."));
         }
     }
 
@@ -74,12 +81,14 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
         {
             var resource = named ?? Infer(request.Label, path: null);
             var label = AddLabel(resource, request);
+            request = request with { KeepsAlive = KeepsAlive(resource) };
             return [(resource, new SingleRequest(label, request, GetOrigin(resource)!, new(options.IsStandalone), time))];
         }
 
         var path = FindFile(source.File!, named is null ? _servers : [named]);
         var file = ReadFile(path, options.HttpEnvironment, warn);
         var receivers = Assign(file, named, () => Infer(source.File!, path));
+        receivers.ToList().ForEach(one => one.Key.Request = one.Key.Request with { KeepsAlive = KeepsAlive(one.Value) });
         var context = new JourneyContext(
             receivers.ToDictionary(one => one.Key, one => GetOrigin(one.Value)!),
             [.. _servers.SelectMany(GetEndpoints).Select(endpoint => new Uri(endpoint.Url))],

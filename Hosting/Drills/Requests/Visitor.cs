@@ -11,21 +11,17 @@ internal sealed class Visitor(bool keepsCookies = true)
     /// <summary>The maximum number of bytes that <see cref="ReadAsync"/> reads from a response.</summary>
     public const int MaxBodyLength = 2 * 1024 * 1024;
 
-    [SuppressMessage("Security", "CA5359", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
-    [SuppressMessage("Security", "MA0039", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
-    private static readonly HttpClient Client = new(new SocketsHttpHandler
-    {
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-        AutomaticDecompression = DecompressionMethods.All,
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
-    });
+    private static readonly HttpClient SharedClient = CreateClient();
 
     // All resources are on one host, and the default of 20 cookies for a host would evict some.
     private readonly CookieContainer? _cookies = keepsCookies ? new() { PerDomainCapacity = CookieContainer.DefaultCookieLimit } : null;
 
     public static Visitor WithoutCookies { get; } = new(keepsCookies: false);
+
+    /// <summary>Gets a visitor with its own connections, so that it never waits for one that a user's request has blocked.</summary>
+    public static Visitor ForHealthChecks { get; } = new(keepsCookies: false) { Client = CreateClient() };
+
+    private HttpClient Client { get; init; } = SharedClient;
 
     /// <summary>Sends and disposes a request, and discards the body of the response.</summary>
     public async Task<HttpReply> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -51,6 +47,17 @@ internal sealed class Visitor(bool keepsCookies = true)
             IsTruncated = length == MaxBodyLength,
         };
     }
+
+    [SuppressMessage("Security", "CA5359", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
+    [SuppressMessage("Security", "MA0039", Justification = "The endpoints are local, and the developer certificate may be untrusted.")]
+    private static HttpClient CreateClient() => new(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = false,
+        AutomaticDecompression = DecompressionMethods.All,
+        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+    });
 
     private async Task<HttpResponseMessage> BeginAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {

@@ -1,7 +1,7 @@
 namespace RedisTopologies.Hosting.Drills.Timeline;
 
 /// <summary>Describes one request or health check that the drill sent.</summary>
-/// <param name="Start">The time at which it was sent.</param>
+/// <param name="Start">The time at which it was sent, or at which its journey began.</param>
 /// <param name="Duration">The seconds that it took, or has taken so far.</param>
 /// <param name="Status">The status code or a phrase that describes the result, or null if the request is still running.</param>
 internal sealed record RequestResult(double Start, double Duration, string? Status)
@@ -29,6 +29,9 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
 
     /// <summary>The end of a status that's caused by another request, to which the app didn't respond.</summary>
     public const string NoResponse = "gets no response";
+
+    /// <summary>Gets the seconds after <see cref="Start"/> for which the request waited for earlier steps of its journey.</summary>
+    public double Wait { get; init; }
 
     internal double End => Start + Duration;
 

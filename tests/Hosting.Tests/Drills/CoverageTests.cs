@@ -33,17 +33,27 @@ public sealed class CoverageTests
     }
 
     [Theory]
-    [InlineData("/login", "a journey fails without a fault: POST /login in line 3 is skipped")]
-    [InlineData("/notes", null)]
-    public void A_missing_secret_is_never_a_plain_pass(string path, string? obstacle)
+    [InlineData("/login", true)]
+    [InlineData("/notes", false)]
+    public void A_missing_secret_is_never_a_plain_pass(string path, bool isError)
     {
         using var file = new Requests.PlannedFile();
         var drill = Create(new()).Trial(_ => new());
 
         file.Plan($"GET /\n###\nPOST {path}\n\n" + "{{secret}}", drill.Options);
 
-        Assert.Equal(obstacle, new CoverageAdvice(drill.Judge, new(), drill.Options, DrillScenario.All).Obstacle);
+        Assert.Equal(isError, drill.Options.MissingSteps.Exists(error => error.Contains("DRILL_VAR_SECRET")));
         Assert.EndsWith("Left out: 1 skipped request.", drill.Report.Summary);
+    }
+
+    [Fact]
+    public void A_login_form_at_the_end_of_a_file_signs_in_the_earlier_requests()
+    {
+        using var file = new Requests.PlannedFile();
+
+        file.Plan("GET /note\n###\nGET /login\n###\n# @form\nPOST /login\n\npassword=x");
+
+        Assert.Equal(["api: GET /note"], file.Outline);
     }
 
     [Fact]

@@ -7,6 +7,11 @@ namespace Hosting.Tests.Drills;
 
 public sealed class ImpactTests
 {
+    [Fact]
+    public void A_step_that_is_held_up_past_the_fault_is_affected() => Assert.Equal(
+        ["GET /: earlier steps held up 3 of 5 requests until the fault had ended."],
+        new SimulatedDrill().Trial(time => time < -1 ? new() { Wait = 1 - time } : new()).Result.Impact!.Summary);
+
     [Theory]
     [InlineData(RequestResult.SignedOut, 1, "was signed out", null)]
     [InlineData(RequestResult.Stale, -2, "saw stale data", null)]

@@ -26,6 +26,8 @@ internal sealed record Behavior
 
     public double Latency { get; init; } = 0.01;
 
+    public double Wait { get; init; }
+
     public string? Error { get; init; }
 
     public int? ExitCode { get; init; }
@@ -129,7 +131,8 @@ internal sealed class SimulatedDrill
                     : new SignalCount(app.Signals.IndexOf(one.Signal), 1, one.Count, 0))],
                 Errors = now.Error is null ? [] : [new(now.Error, $"{Behavior.Write}", 1)],
             });
-            app.Requests["GET /"].AddRange(double.IsInteger(_now) ? [new RequestResult(_now - 0.25, now.Latency, now.Status)] : []);
+            app.Requests["GET /"].AddRange(
+                double.IsInteger(_now) ? [new RequestResult(_now - 0.25, now.Latency, now.Status) { Wait = now.Wait }] : []);
             if (now.ExitCode is not null)
             {
                 app.Exits.Add(new(_now, now.ExitCode));

@@ -122,7 +122,9 @@ internal sealed class JourneyPlanner
 
     private SignIn[] GetSignIns(FileRequest request)
     {
-        var latest = _signIns.FindLast(one => one.Steps[^1].Line < request.Line);
+        // A login form at the end of a file must be meant for the requests before it.
+        var latest = _signIns.FindLast(one => one.Steps[^1].Line < request.Line)
+            ?? (_signIns is [var only] && _requests[^1].Form is not null && only.Steps[^1] == _requests[^1] ? only : null);
         var usesCookies = latest is not null && !_tokenSources.Contains(latest.Steps[^1]) && SignInRules.UsesStoredCookies(request);
         return
         [
