@@ -47,13 +47,13 @@ public sealed class CoverageTests
     }
 
     [Fact]
-    public void A_login_form_at_the_end_of_a_file_signs_in_the_earlier_requests()
+    public void A_login_form_at_the_end_of_a_file_signs_in_the_earlier_reads_which_stay_independent()
     {
         using var file = new Requests.PlannedFile();
 
-        file.Plan("GET /note\n###\nGET /login\n###\n# @form\nPOST /login\n\npassword=x");
+        file.Plan("GET /\n###\nGET /note\n###\nGET /login\n###\n# @form\nPOST /login\n\npassword=x");
 
-        Assert.Equal(["api: GET /note"], file.Outline);
+        Assert.Equal(["api: GET /", "api: GET /note"], file.Outline);
     }
 
     [Fact]

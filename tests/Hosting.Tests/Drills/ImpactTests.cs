@@ -8,9 +8,14 @@ namespace Hosting.Tests.Drills;
 public sealed class ImpactTests
 {
     [Fact]
-    public void A_step_that_is_held_up_past_the_fault_is_affected() => Assert.Equal(
-        ["GET /: earlier steps held up 3 of 5 requests until the fault had ended."],
-        new SimulatedDrill().Trial(time => time < -1 ? new() { Wait = 1 - time } : new()).Result.Impact!.Summary);
+    public void A_step_that_is_held_up_past_the_fault_is_affected_and_does_not_meet_a_budget()
+    {
+        var drill = new SimulatedDrill { FaultTime = 15 }.Trial(time => time < -1 ? new() { Wait = 1 - time } : new());
+        Assert.Equal(["GET /: earlier steps held up 13 of 15 requests until the fault had ended."], drill.Result.Impact!.Summary);
+
+        drill.Options.MaxErrors = 0;
+        Assert.Equal(DrillOutcome.Inconclusive, drill.Result.Outcome);
+    }
 
     [Theory]
     [InlineData(RequestResult.SignedOut, 1, "was signed out", null)]

@@ -38,8 +38,6 @@ internal sealed record Behavior
 /// <summary>Records a timeline from functions of the time, and waits for recoveries as a drill does.</summary>
 internal sealed class SimulatedDrill
 {
-    private const double FaultTime = 5;
-
     private readonly Judge _judge;
     private double _now;
 
@@ -52,6 +50,8 @@ internal sealed class SimulatedDrill
     }
 
     public DrillOptions Options { get; } = new();
+
+    public double FaultTime { get; init; } = 5;
 
     public Judge Judge => _judge;
 

@@ -155,7 +155,10 @@ internal sealed class JourneyPlanner
             .. GetExpectations(request).Select(one => one.Writer ?? earlier.FindLast(other => other.Request.Method != "GET")),
             .. earlier.Where(other => checksText && _keys[other].Overlaps(_keys[request])),
             earlier.FindLast(other => other.SignsIn == false),
-            earlier.FindLast(other => _context.Origins[other] == _context.Origins[request] && signIns.Intersect(GetSignIns(other)).Any()),
+
+            // Reads in one session don't have to wait for each other, and a slow one would keep the others from meeting a fault.
+            .. earlier.Where(other => (request.Request.Method != "GET" || other.Request.Method != "GET")
+                && _context.Origins[other] == _context.Origins[request] && signIns.Intersect(GetSignIns(other)).Any()),
         ];
         return predecessors.OfType<FileRequest>();
     }

@@ -131,7 +131,7 @@ public sealed class HttpFileTests : IDisposable
     [InlineData("GET localhost:5002/a", "api: GET /a")]
     [InlineData("GET /a|GET localhost:5002/b|# @resource identity\nGET /c", "api: GET /a", "identity: GET /b", "identity: GET /c")]
     [InlineData("POST /login|GET /a|GET /a", "api: POST /login", "api: GET /a", "api: GET /a (2)")]
-    [InlineData("GET /public|# @sign-in\nPOST /enter|GET /a|GET /b|POST /logout", "api: GET /public", "api: GET /a, GET /b")]
+    [InlineData("GET /public|# @sign-in\nPOST /enter|GET /a|GET /b|POST /logout", "api: GET /public", "api: GET /a", "api: GET /b")]
     [InlineData("# @sign-in false\nPOST /login|GET /a|POST /logout", "api: POST /login, GET /a, POST /logout")]
     [InlineData("GET /b?{{a.response.body.id}}|# @name a\nPOST /a|GET /c", "api: POST /a, GET /b", "api: GET /c")]
     [InlineData("POST /t\n\n> {% client.global.set('t', response.body.t); %}|GET /a\nAuthorization: {{t}}", "api: GET /a")]
