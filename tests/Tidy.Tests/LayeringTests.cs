@@ -15,6 +15,7 @@ public sealed class LayeringTests
         ["RedisLib"] = ["RedisLib.Resp"],
         ["ServiceDefaults"] = [],
         ["HealthChecks"] = [],
+        ["Resilience"] = ["HealthChecks"],
         ["ApiService"] = ["HealthChecks", "RedisLib", "ServiceDefaults"],
         // Hosting references RaftNode only to bundle the executable, and doesn't use its types.
         ["StartupHook"] = [],

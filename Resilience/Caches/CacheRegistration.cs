@@ -1,0 +1,145 @@
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.AspNetCore.OutputCaching.StackExchangeRedis;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace RedisTopologies.Resilience.Caches;
+
+/// <summary>Decorates the registrations of Microsoft's Redis caches and HybridCache. Other implementations are left alone.</summary>
+/// <remarks>They're recognized by assembly name, so that the package doesn't dictate their versions.</remarks>
+internal static class CacheRegistration
+{
+    private const string RedisCacheAssembly = "Microsoft.Extensions.Caching.StackExchangeRedis";
+    private const string OutputCacheAssembly = "Microsoft.AspNetCore.OutputCaching.StackExchangeRedis";
+    private const string HybridCacheAssembly = "Microsoft.Extensions.Caching.Hybrid";
+
+    public static void Add(IServiceCollection services)
+    {
+        List<ServiceDescriptor> decorated = [];
+        for (var i = 0; i < services.Count; i++)
+        {
+            if (services[i] is { Lifetime: ServiceLifetime.Singleton } service && GetDecorator(new Registration(service)) is { } decorate)
+            {
+                services[i] = ServiceDescriptor.KeyedSingleton(service.ServiceType, service.ServiceKey, decorate);
+                decorated.Add(service);
+            }
+        }
+
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CacheGuards>(provider, () => Resolve(provider, decorated)));
+        services.AddHostedService(provider => provider.GetRequiredService<CacheGuards>());
+    }
+
+    private static void Resolve(IServiceProvider provider, List<ServiceDescriptor> caches)
+    {
+        // The app's own factories aren't called early, because they might depend on work that it does at startup.
+        foreach (var cache in caches.Where(one => new Registration(one).Type is not null && one.ServiceKey != KeyedService.AnyKey))
+        {
+            _ = cache.IsKeyedService
+                ? provider.GetRequiredKeyedService(cache.ServiceType, cache.ServiceKey)
+                : provider.GetService(cache.ServiceType);
+        }
+    }
+
+    private static Func<IServiceProvider, object?, object>? GetDecorator(Registration original)
+    {
+        var service = original.Descriptor.ServiceType;
+        if (service == typeof(IDistributedCache) && (original.Factory is not null || IsFrom(original.Type, RedisCacheAssembly)))
+        {
+            return (provider, key) => DecorateDistributedCache(provider, key, (IDistributedCache)original.Create(provider, key));
+        }
+
+        if (service == typeof(HybridCache) && IsFrom(original.Type ?? original.Factory?.Method.DeclaringType, HybridCacheAssembly))
+        {
+            return (provider, key) => original.Create(new HybridCacheServices(provider), key);
+        }
+
+        return service == typeof(IOutputCacheStore) && original.Instance is null && IsFrom(original.Type, OutputCacheAssembly)
+            ? (provider, key) => DecorateOutputCache(provider, () => (IOutputCacheStore)original.Create(provider, key))
+            : null;
+    }
+
+    private static IDistributedCache DecorateDistributedCache(IServiceProvider provider, object? key, IDistributedCache cache)
+    {
+        string[] prefixes = [.. provider.GetRequiredService<IOptions<RedisResilienceOptions>>().Value.CacheKeyPrefixes];
+        return prefixes.Length > 0 && IsFrom(cache.GetType(), RedisCacheAssembly)
+            ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), name => IsCacheKey(name, prefixes), cache as IDisposable)
+            : cache;
+    }
+
+    private static bool IsCacheKey(string key, string[] prefixes)
+    {
+        foreach (var prefix in prefixes)
+        {
+            if (key.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                // A short prefix can match a session's key, which is a GUID, or a tag marker.
+                return !Guid.TryParseExact(key, "D", out _) && !key.StartsWith(HybridCacheBackend.MarkerPrefix, StringComparison.Ordinal);
+            }
+        }
+
+        return false;
+    }
+
+    private static ResilientOutputCache DecorateOutputCache(IServiceProvider provider, Func<IOutputCacheStore> create)
+    {
+        var index = new OutputCacheIndex(provider.GetRequiredService<IOptions<RedisOutputCacheOptions>>().Value, create);
+        return new ResilientOutputCache(index.Store, index, provider.GetRequiredService<CacheGuards>()
+            .Get(index.Store, "output", key => index.Store.GetAsync(key, CancellationToken.None).AsTask()));
+    }
+
+    private static CacheGuard GetGuard(IServiceProvider provider, object? key, IDistributedCache cache) => provider
+        .GetRequiredService<CacheGuards>()
+        .Get(cache, key?.ToString() ?? "distributed", name => cache.GetAsync(name, CancellationToken.None));
+
+    private static bool IsFrom(Type? type, string assembly) => type?.Assembly.GetName().Name == assembly;
+
+    /// <summary>Gives keyed and unkeyed service descriptors the same shape.</summary>
+    private sealed record Registration(ServiceDescriptor Descriptor)
+    {
+        public object? Instance => Descriptor.IsKeyedService ? Descriptor.KeyedImplementationInstance : Descriptor.ImplementationInstance;
+
+        public Delegate? Factory => Descriptor.IsKeyedService ? Descriptor.KeyedImplementationFactory : Descriptor.ImplementationFactory;
+
+        public Type? Type =>
+            Instance?.GetType() ?? (Descriptor.IsKeyedService ? Descriptor.KeyedImplementationType : Descriptor.ImplementationType);
+
+        public object Create(IServiceProvider provider, object? key) => Factory switch
+        {
+            Func<IServiceProvider, object> create => create(provider),
+            Func<IServiceProvider, object?, object> create => create(provider, key),
+            _ => Instance ?? ActivatorUtilities.CreateInstance(provider, Type!),
+        };
+    }
+
+    /// <summary>The services that HybridCache sees, in which a Redis distributed cache guards every key.</summary>
+    private sealed class HybridCacheServices(IServiceProvider provider) : IKeyedServiceProvider
+    {
+        public object? GetService(Type serviceType) =>
+            serviceType == typeof(IServiceProvider) ? this : Substitute(provider.GetService(serviceType), key: null);
+
+        public object? GetKeyedService(Type serviceType, object? serviceKey) =>
+            Substitute(((IKeyedServiceProvider)provider).GetKeyedService(serviceType, serviceKey), serviceKey);
+
+        public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
+            Substitute(provider.GetRequiredKeyedService(serviceType, serviceKey), serviceKey)!;
+
+        private object? Substitute(object? service, object? key)
+        {
+            if (((service as ResilientDistributedCache)?.Inner ?? service) is not (IDistributedCache cache and not MemoryDistributedCache))
+            {
+                return service;
+            }
+
+            if (IsFrom(cache.GetType(), RedisCacheAssembly))
+            {
+                return new HybridCacheBackend(
+                    cache, GetGuard(provider, key, cache), provider.GetService<TimeProvider>() ?? TimeProvider.System);
+            }
+
+            CacheTelemetry.LogUnsupported(provider.GetRequiredService<CacheGuards>().Logger, nameof(HybridCache), cache.GetType());
+            return service;
+        }
+    }
+}

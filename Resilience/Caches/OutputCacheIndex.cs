@@ -1,0 +1,98 @@
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.AspNetCore.OutputCaching.StackExchangeRedis;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Resilience.Caches;
+
+/// <summary>Updates the output cache's tags with confirmed writes, on the store's own connection.</summary>
+/// <remarks>
+/// The store keeps a sorted set of keys for each tag, and doesn't wait for replies when it tags or evicts an entry. It therefore reports
+/// success on a demoted primary. In a cluster, it can also untag an entry that it failed to delete, which no later eviction finds.
+/// </remarks>
+internal sealed class OutputCacheIndex
+{
+    /// <summary>The number of entries that an eviction deletes at a time.</summary>
+    private const int BatchSize = 1000;
+
+    private readonly string? _instanceName;
+    private volatile IDatabase? _database;
+
+    public OutputCacheIndex(RedisOutputCacheOptions options, Func<IOutputCacheStore> createStore)
+    {
+        _instanceName = options.InstanceName;
+        var connect = options.ConnectionMultiplexerFactory ?? (() => ConnectAsync(options));
+        options.ConnectionMultiplexerFactory = async () =>
+        {
+            var connection = await connect().ConfigureAwait(false);
+            _database = connection.GetDatabase();
+            return connection;
+        };
+        Store = createStore();
+    }
+
+    public IOutputCacheStore Store { get; }
+
+    /// <summary>Tags an entry that the store has just written. The score is the expiration time, as in the store.</summary>
+    public Task ConfirmTagsAsync(string key, string[] tags, TimeSpan validFor) => Task.WhenAll(tags.Select(tag =>
+        _database!.SortedSetAddAsync(TagKey(tag), key, (TimeProvider.System.GetUtcNow() + validFor).ToUnixTimeMilliseconds())));
+
+    public async Task DeleteAsync(string key) =>
+        await (await GetDatabaseAsync().ConfigureAwait(false)).KeyDeleteAsync(ValueKey(key)).ConfigureAwait(false);
+
+    /// <summary>Deletes the entries that have a tag, and returns whether there were any.</summary>
+    public async Task<bool> EvictAsync(string tag)
+    {
+        var database = await GetDatabaseAsync().ConfigureAwait(false);
+        List<RedisValue> batch = [];
+        var found = false;
+        var entries = database.SortedSetScanAsync(TagKey(tag), pageSize: BatchSize, flags: CommandFlags.DemandMaster);
+        await foreach (var entry in entries.ConfigureAwait(false))
+        {
+            if (batch.Count == BatchSize)
+            {
+                await EvictBatchAsync().ConfigureAwait(false);
+            }
+
+            batch.Add(entry.Element);
+            found = true;
+        }
+
+        // A demoted primary might not have the tag. This write changes nothing, but fails there.
+        await (found ? EvictBatchAsync() : database.SortedSetRemoveAsync(TagKey(tag), RedisValue.EmptyString)).ConfigureAwait(false);
+        return found;
+
+        // An entry keeps its tag until it's gone. The second deletion removes an entry that was stored again just before it was untagged.
+        async Task EvictBatchAsync()
+        {
+            await DeleteBatchAsync().ConfigureAwait(false);
+            await database.SortedSetRemoveAsync(TagKey(tag), batch.ToArray()).ConfigureAwait(false);
+            await DeleteBatchAsync().ConfigureAwait(false);
+            batch.Clear();
+        }
+
+        Task DeleteBatchAsync() => Task.WhenAll(batch.Select(key => database.KeyDeleteAsync(ValueKey(key!))));
+    }
+
+    /// <summary>Connects as the store does when it has no connection factory.</summary>
+    private static async Task<IConnectionMultiplexer> ConnectAsync(RedisOutputCacheOptions options)
+    {
+        var configuration = options.ConfigurationOptions ?? ConfigurationOptions.Parse(options.Configuration!);
+        configuration.AbortOnConnectFail = false;
+        return await ConnectionMultiplexer.ConnectAsync(configuration).ConfigureAwait(false);
+    }
+
+    private async ValueTask<IDatabase> GetDatabaseAsync()
+    {
+        if (_database is not { Multiplexer.IsConnected: true })
+        {
+            // Any call makes the store connect, or replace a connection that it has closed.
+            await Store.GetAsync(CacheGuard.ProbeKey, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return _database!;
+    }
+
+    private RedisKey ValueKey(string key) => $"{_instanceName}__MSOCV_{key}";
+
+    private RedisKey TagKey(string tag) => $"{_instanceName}__MSOCT_{tag}";
+}
