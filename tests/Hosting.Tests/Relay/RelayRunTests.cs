@@ -101,6 +101,10 @@ public sealed class RelayRunTests
         await application.WaitForAsync("cache", snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);
         await AssertPassesAtOnceAsync("SCRIPT KILL");
 
+        // The server stays busy until the script has noticed the kill and replied.
+        Assert.Equal("+OK", await script.ReadLineAsync(application.Deadline));
+        Assert.Contains("killed", await script.ReadLineAsync(application.Deadline));
+
         using var change = await SendAsync(application, "CONFIG SET requirepass changed\r\nCLIENT KILL TYPE normal", port);
         Assert.Equal("+OK", await change.ReadLineAsync(application.Deadline));
         await change.ReadLineAsync(application.Deadline);
