@@ -57,25 +57,24 @@ internal sealed class CacheGuard
     public async Task WriteAsync(Func<Task> write, Invalidation deletion, Caller caller)
     {
         caller.Token.ThrowIfCancellationRequested();
-        var operation = Task.CompletedTask;
-        var generation = _quarantine.Generation;
-        var isSent = !IsBypassed;
-        if (isSent)
+        if (IsBypassed)
         {
-            operation = Start(write);
-            await operation.WaitQuietlyAsync(_options.CacheTimeout, caller).ConfigureAwait(false);
+            Enqueue(deletion);
+            return;
         }
 
-        if (isSent && operation.IsCompletedSuccessfully)
+        var generation = _quarantine.Generation;
+        var operation = Start(write);
+        await operation.WaitQuietlyAsync(_options.CacheTimeout, caller).ConfigureAwait(false);
+        if (!operation.IsCompletedSuccessfully && operation.Exception?.InnerException is not ArgumentException)
+        {
+            Enqueue(deletion, after: operation);
+        }
+
+        if (Succeeded(operation, caller))
         {
             _quarantine.Release(deletion.Name, generation);
         }
-        else if (operation.Exception?.InnerException is not ArgumentException)
-        {
-            _ = TrackAsync(_queue.TryAdd(deletion, isExplicit: false), operation, invalidates: false);
-        }
-
-        _ = isSent && Succeeded(operation, caller);
     }
 
     /// <summary>Invalidates a key or tag. A failure is queued for replay, and is thrown unless invalidations are deferred.</summary>
@@ -140,6 +139,10 @@ internal sealed class CacheGuard
         _bypass.Record(operation.HasReply());
         return false;
     }
+
+    /// <summary>Queues a deletion that no caller waits for. It's sent when the specified write, if any, has finished.</summary>
+    private void Enqueue(Invalidation deletion, Task? after = null) =>
+        _ = TrackAsync(_queue.TryAdd(deletion, isExplicit: false), after ?? Task.CompletedTask, invalidates: false);
 
     /// <summary>Keeps an invalidation pending until a write has finished. A null ticket means that the queue is full.</summary>
     private async Task TrackAsync(InvalidationQueue.Ticket? ticket, Task operation, bool invalidates)

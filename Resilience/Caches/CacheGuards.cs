@@ -51,12 +51,17 @@ internal sealed class CacheGuards(
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(LifecycleTimeout);
+        await DrainAsync(deadline.Token).ConfigureAwait(false);
+        Dispose();
+    }
+
+    /// <summary>Waits until no invalidation is pending, or the token is canceled.</summary>
+    public async Task DrainAsync(CancellationToken deadline)
+    {
         while (!deadline.IsCancellationRequested && _guards.Values.Any(guard => guard.PendingCount > 0))
         {
             await Task.Delay(DrainInterval, CancellationToken.None).ConfigureAwait(false);
         }
-
-        Dispose();
     }
 
     public void Dispose()

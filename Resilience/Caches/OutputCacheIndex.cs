@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.OutputCaching.StackExchangeRedis;
 using StackExchange.Redis;
@@ -13,6 +14,9 @@ internal sealed class OutputCacheIndex
 {
     /// <summary>The number of entries that an eviction deletes at a time.</summary>
     private const int BatchSize = 1000;
+
+    /// <summary>The batches that might have lost their tag without being deleted. The tag's next eviction deletes them first.</summary>
+    private readonly ConcurrentDictionary<RedisValue[], string> _untagged = new();
 
     private readonly string? _instanceName;
     private volatile IDatabase? _database;
@@ -43,6 +47,12 @@ internal sealed class OutputCacheIndex
     public async Task<bool> EvictAsync(string tag)
     {
         var database = await GetDatabaseAsync().ConfigureAwait(false);
+        foreach (var (keys, _) in _untagged.Where(one => one.Value == tag))
+        {
+            await DeleteAllAsync(keys).ConfigureAwait(false);
+            _untagged.TryRemove(keys, out _);
+        }
+
         List<RedisValue> batch = [];
         var found = false;
         var entries = database.SortedSetScanAsync(TagKey(tag), pageSize: BatchSize, flags: CommandFlags.DemandMaster);
@@ -64,13 +74,22 @@ internal sealed class OutputCacheIndex
         // An entry keeps its tag until it's gone. The second deletion removes an entry that was stored again just before it was untagged.
         async Task EvictBatchAsync()
         {
-            await DeleteBatchAsync().ConfigureAwait(false);
-            await database.SortedSetRemoveAsync(TagKey(tag), batch.ToArray()).ConfigureAwait(false);
-            await DeleteBatchAsync().ConfigureAwait(false);
+            var keys = batch.ToArray();
             batch.Clear();
+            await DeleteAllAsync(keys).ConfigureAwait(false);
+            try
+            {
+                await database.SortedSetRemoveAsync(TagKey(tag), keys).ConfigureAwait(false);
+                await DeleteAllAsync(keys).ConfigureAwait(false);
+            }
+            catch
+            {
+                _untagged[keys] = tag;
+                throw;
+            }
         }
 
-        Task DeleteBatchAsync() => Task.WhenAll(batch.Select(key => database.KeyDeleteAsync(ValueKey(key!))));
+        Task DeleteAllAsync(RedisValue[] keys) => Task.WhenAll(keys.Select(key => database.KeyDeleteAsync(ValueKey(key!))));
     }
 
     /// <summary>Connects as the store does when it has no connection factory.</summary>
@@ -83,9 +102,9 @@ internal sealed class OutputCacheIndex
 
     private async ValueTask<IDatabase> GetDatabaseAsync()
     {
-        if (_database is not { Multiplexer.IsConnected: true })
+        if (_database is null)
         {
-            // Any call makes the store connect, or replace a connection that it has closed.
+            // Any call makes the store connect.
             await Store.GetAsync(CacheGuard.ProbeKey, CancellationToken.None).ConfigureAwait(false);
         }
 
