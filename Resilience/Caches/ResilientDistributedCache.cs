@@ -9,13 +9,14 @@ internal class ResilientDistributedCache(IDistributedCache inner, CacheGuard gua
     : IBufferDistributedCache, IDisposable
 {
     private readonly Func<string, Task<byte[]?>> _read = key => inner.GetAsync(key, CancellationToken.None);
+    private readonly Func<string, Task<byte[]?>> _readBlocking = new SynchronousReads(inner, TimeProvider.System).Start;
 
     public IDistributedCache Inner => inner;
 
     protected CacheGuard Guard => guard;
 
     public byte[]? Get(string key) => IsGuarded(key)
-        ? guard.ReadAsync(key, _ => BlockingCalls.Factory.StartNew(() => inner.Get(key)), Caller.Blocking).GetAwaiter().GetResult()
+        ? guard.ReadAsync(key, _readBlocking, Caller.Blocking).GetAwaiter().GetResult()
         : inner.Get(key);
 
     public virtual Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
