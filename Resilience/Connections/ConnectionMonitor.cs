@@ -1,0 +1,203 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Resilience.Connections;
+
+/// <summary>Observes one multiplexer until it's disposed or collected, and acts on the decisions of <see cref="RecoveryState"/>.</summary>
+internal sealed class ConnectionMonitor
+{
+    private const string Silence = "silence", Outage = "outage", Demotion = "demotion";
+
+    /// <summary>The ticks without servers after which a multiplexer counts as disposed. A failover can briefly empty the list.</summary>
+    private const int DisposedTicks = 8;
+
+    /// <summary>The margin for the client's clock, which advances in steps of up to 16 milliseconds.</summary>
+    private static readonly TimeSpan ClockError = TimeSpan.FromMilliseconds(50);
+
+    private readonly RecoveryDefaults _defaults;
+    private readonly WeakReference<ConnectionMultiplexer> _multiplexer;
+    private readonly RecoveryState _state;
+    private readonly Probes? _probes;
+    private readonly TimeSpan _connectTimeout;
+    private readonly string _endpoints;
+    private readonly bool _startedOnReplica;
+    private readonly ConcurrentDictionary<EndPoint, bool> _readOnly = [];
+    private readonly List<string> _faults = [];
+    private Dictionary<EndPoint, long> _sockets = [];
+    private EndPoint? _primary;
+    private Task _search = Task.CompletedTask;
+    private long _noAttemptAt;
+    private int _emptyTicks, _unroutedCommands, _retryChecks;
+    private bool _isSentinel;
+
+    public ConnectionMonitor(RecoveryDefaults defaults, ConnectionMultiplexer multiplexer)
+    {
+        var syncTimeout = TimeSpan.FromMilliseconds(multiplexer.TimeoutMilliseconds);
+        var asyncTimeout = ReadTimeout(multiplexer, "asyncTimeout") ?? syncTimeout;
+        var servers = multiplexer.GetServers();
+        (_defaults, _multiplexer, _unroutedCommands) = (defaults, new(multiplexer), defaults.UnroutedCommands);
+        _connectTimeout = ReadTimeout(multiplexer, "connectTimeout") ?? TimeSpan.FromMilliseconds(
+            new ConfigurationOptions { Defaults = defaults.Inner, SyncTimeout = multiplexer.TimeoutMilliseconds }.ConnectTimeout);
+        _endpoints = string.Join(", ", multiplexer.GetEndPoints(configuredOnly: true).Select(EndPointCollection.ToString));
+        _primary = Array.Find(servers, IsPrimary)?.EndPoint;
+        _startedOnReplica = multiplexer.IsConnected && _primary is null;
+        _state = new(asyncTimeout > syncTimeout ? asyncTimeout : syncTimeout)
+        {
+            FailsFast = !multiplexer.IsConnected && !multiplexer.IsConnecting,
+        };
+
+        // Probes are asynchronous. If they timed out much sooner than a synchronous command, they would close its connection.
+        _probes = syncTimeout > asyncTimeout * RecoveryDefaults.DeadSocketTimeouts ? null : new(asyncTimeout);
+        multiplexer.ErrorMessage += (_, error) =>
+        {
+            if (error.Message.Contains("READONLY You ", StringComparison.Ordinal) || error.Message.Split(' ') is ["READONLY", ..])
+            {
+                _readOnly[error.EndPoint] = true;
+            }
+        };
+    }
+
+    /// <summary>Gets whether commands should fail fast, or null if the multiplexer doesn't run the app's commands.</summary>
+    public bool? FailsFast => _isSentinel || _emptyTicks > 0 ? null : _state.FailsFast;
+
+    public bool IsConnected => _multiplexer.TryGetTarget(out var multiplexer) && multiplexer.IsConnected;
+
+    public bool IsUnresponsive { get; private set; }
+
+    private ConnectionHost? Host => _defaults.Host ?? ConnectionHost.Latest;
+
+    public bool AllowsRetry(long count, TimeSpan elapsed) => _emptyTicks > 0 || RecoveryState.ShouldRetry(
+        count, elapsed, hasEnded: Stopwatch.GetElapsedTime(Volatile.Read(ref _noAttemptAt)) < elapsed - ClockError, _connectTimeout);
+
+    public async Task RunAsync()
+    {
+        while (_emptyTicks < DisposedTicks)
+        {
+            try
+            {
+                Tick();
+            }
+            catch (Exception)
+            {
+                // The multiplexer or the host was disposed during the tick.
+                IsUnresponsive = _state.FailsFast = false;
+            }
+
+            await Task.Delay(RecoveryState.Tick).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsPrimary(IServer server) => server is { IsConnected: true, IsReplica: false };
+
+    private static TimeSpan? ReadTimeout(ConnectionMultiplexer multiplexer, string name) =>
+        multiplexer.Configuration.Split(',').Select(setting => setting.Split('=')).FirstOrDefault(pair => pair[0] == name) is [_, var text]
+        && int.TryParse(text, CultureInfo.InvariantCulture, out var milliseconds) ? TimeSpan.FromMilliseconds(milliseconds) : null;
+
+    private void Tick()
+    {
+        if (!_multiplexer.TryGetTarget(out var multiplexer) || multiplexer.GetServers() is not { Length: > 0 } servers)
+        {
+            (_emptyTicks, IsUnresponsive) = (_emptyTicks + 1, false);
+            return;
+        }
+
+        using var activity = Probes.HideFromTraces();
+        (_emptyTicks, _isSentinel) = (0, servers.Any(server => server.ServerType == ServerType.Sentinel));
+        IsUnresponsive = _probes?.Advance(multiplexer, servers) ?? false;
+        _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
+        var layout = servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault();
+        var lacksPrimary = servers.Count(IsPrimary) < (layout?.Nodes.Count(node => node is { IsReplica: false, Slots.Count: > 0 }) ?? 1);
+        var lostPrimary = lacksPrimary && _primary is not null && !_startedOnReplica;
+        var isDown = !multiplexer.IsConnected || (lostPrimary && servers.Any(server => server is { IsConnected: false, IsReplica: false }));
+
+        // A handshake can cause both signs of a rejected write, so they're ignored just after one.
+        var isStable = !CountReconnections(servers);
+        var unrouted = Interlocked.Exchange(ref _unroutedCommands, _defaults.UnroutedCommands) != _unroutedCommands && servers.Length == 1;
+        var rejecting = Array.FindAll(servers, server =>
+            (_readOnly.TryRemove(server.EndPoint, out _) || (unrouted && server.IsReplica)) && isStable && server.IsConnected);
+        _state.Advance(new(isDown, IsConnecting(multiplexer, isDown), IsUnresponsive, lostPrimary, rejecting.Length > 0));
+        if (_state.ShouldSearch && multiplexer.IsConnected)
+        {
+            var demoted = servers.Where(server => server is { IsConnected: true, IsReplica: true } && server.EndPoint.Equals(_primary));
+            Search(multiplexer, layout is null ? rejecting.Union(demoted) : [], refresh: servers.Length > 1);
+        }
+
+        Report(Silence, IsUnresponsive && !isDown)?.LogSilence(_endpoints);
+        Report(Outage, _state.FailsFast)?.LogOutage(_endpoints);
+        Report(Demotion, _state.ShouldSearch && !isDown)?.LogDemotion(_endpoints);
+        if (_state.IsSettled && _faults.Count > 0 && !(lacksPrimary && _faults.Contains(Demotion)))
+        {
+            _faults.Clear();
+            Host?.LogRecovery(_endpoints);
+        }
+    }
+
+    /// <summary>Records a fault, and returns the host to log it to if it's new.</summary>
+    private ConnectionHost? Report(string fault, bool isPresent)
+    {
+        if (!isPresent || _faults.Contains(fault) || Host is not { } host)
+        {
+            return null;
+        }
+
+        _faults.Add(fault);
+        return host;
+    }
+
+    /// <summary>Returns whether a connection attempt is in progress. The client reports the details only as text.</summary>
+    private bool IsConnecting(ConnectionMultiplexer multiplexer, bool isDown)
+    {
+        if (Interlocked.Exchange(ref _retryChecks, _defaults.RetryChecks) == _retryChecks && !isDown)
+        {
+            return false;
+        }
+
+        // For example: "127.0.0.1:6379: Standalone v7.0.15, primary; int: Connecting; sub: Disconnected".
+        var (now, status) = (Stopwatch.GetTimestamp(), multiplexer.GetStatus());
+        if (status.Contains(": Connecting", StringComparison.Ordinal) || !status.Contains("; int: ", StringComparison.Ordinal))
+        {
+            return true;
+        }
+
+        Volatile.Write(ref _noAttemptAt, now);
+        return status.Contains(": ConnectedEstablishing", StringComparison.Ordinal);
+    }
+
+    /// <summary>Counts the servers that have a new connection, and returns whether there are any.</summary>
+    private bool CountReconnections(IServer[] servers)
+    {
+        var (previous, any) = (_sockets, false);
+        _sockets = [];
+        foreach (var server in servers)
+        {
+            var before = previous.GetValueOrDefault(server.EndPoint);
+            var now = _sockets[server.EndPoint] = server.IsConnected ? server.GetCounters().Interactive.SocketCount : before;
+            if (now != before && previous.ContainsKey(server.EndPoint))
+            {
+                any = true;
+                Host?.CountReconnection(_faults is [.., var fault] ? fault : Outage);
+            }
+        }
+
+        return any;
+    }
+
+    private void Search(ConnectionMultiplexer multiplexer, IEnumerable<IServer> demoted, bool refresh)
+    {
+        if (refresh && _search.IsCompleted)
+        {
+            _search = IgnoreErrorsAsync(() => multiplexer.ConfigureAsync());
+        }
+
+        // QUIT needs no permission. The server first replies to the earlier commands, and the client then resolves the address again.
+        foreach (var server in demoted)
+        {
+            _ = IgnoreErrorsAsync(async () => await server.ExecuteAsync("QUIT").ConfigureAwait(false));
+        }
+
+        static async Task IgnoreErrorsAsync(Func<Task> start) => await start().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Resilience.Connections;
+
+/// <summary>Pings a multiplexer's connections, because the client checks for a dead socket only when a command times out.</summary>
+internal sealed class Probes(TimeSpan commandTimeout)
+{
+    /// <summary>The ticks between probes. With the default timeout, this replaces an idle, silent connection within six seconds.</summary>
+    private const int IntervalTicks = 2;
+
+    /// <summary>The maximum number of unanswered probes, which matters if the command timeout is very long.</summary>
+    private const int MaxPending = 4096;
+
+    private static readonly ActivityTraceId HiddenTrace = CreateHiddenTrace();
+
+    private readonly List<(Task Reply, long SentAt)> _pending = [];
+    private long _ticks;
+    private volatile bool _pingDenied, _echoDenied, _subscriberDenied;
+
+    /// <summary>Starts an activity whose commands aren't exported as traces.</summary>
+    public static Activity HideFromTraces() =>
+        new Activity(nameof(Probes)).SetParentId(HiddenTrace, ActivitySpanId.CreateRandom()).Start();
+
+    /// <summary>Sends the probes that are due, and returns whether an earlier one has used half of its timeout.</summary>
+    public bool Advance(ConnectionMultiplexer multiplexer, IServer[] servers)
+    {
+        _pending.RemoveAll(probe => probe.Reply.IsCompleted);
+        if (_ticks++ % IntervalTicks == 0 && _pending.Count < MaxPending)
+        {
+            var connected = Array.FindAll(servers, server => server.IsConnected);
+            foreach (var server in connected)
+            {
+                if (!_pingDenied)
+                {
+                    Send(() => server.PingAsync(), () => _pingDenied = true);
+                }
+                else if (!_echoDenied)
+                {
+                    Send(() => server.EchoAsync(0), () => _echoDenied = true);
+                }
+            }
+
+            foreach (var role in connected.Where(server => server.GetCounters().Subscription.Subscriptions > 0).GroupBy(s => s.IsReplica))
+            {
+                PingSubscribers(multiplexer.GetSubscriber(), servers.Length, role.Key ? CommandFlags.PreferReplica : CommandFlags.None);
+            }
+        }
+
+        return _pending.Count > 0 && (_ticks - _pending[0].SentAt) * RecoveryState.Tick >= commandTimeout / 2;
+    }
+
+    // A subscriber's ping can't name a server. The client selects servers in rotation, and advances by two for each ping. IsConnected
+    // advances by one, so that the pings also cover an even number of servers.
+    private void PingSubscribers(ISubscriber subscriber, int servers, CommandFlags role)
+    {
+        for (var index = 0; index < servers && !_subscriberDenied; index++)
+        {
+            _ = index * 2 == servers && subscriber.IsConnected();
+            Send(() => subscriber.PingAsync(role), () => _subscriberDenied = true);
+        }
+    }
+
+    private void Send(Func<Task> probe, Action onDenied)
+    {
+        _pending.Add((SendAsync(), _ticks));
+
+        async Task SendAsync()
+        {
+            try
+            {
+                await probe().ConfigureAwait(false);
+            }
+            catch (Exception exception)
+            {
+                // Other failures don't matter, because the client detects them itself.
+                if (exception is RedisCommandException or NotSupportedException
+                    || (exception is RedisServerException && exception.Message.Split(' ') is ["NOPERM", ..] or ["ERR", "unknown", ..]))
+                {
+                    onDenied();
+                }
+            }
+        }
+    }
+
+    // An unsampled parent isn't enough, because Aspire samples every span during development.
+    private static ActivityTraceId CreateHiddenTrace()
+    {
+        var trace = ActivityTraceId.CreateRandom();
+        ActivitySource.AddActivityListener(new ActivityListener
+        {
+            ShouldListenTo = source => source.Name.EndsWith("StackExchangeRedis", StringComparison.Ordinal),
+            ActivityStarted = activity =>
+            {
+                if (activity.TraceId == trace)
+                {
+                    (activity.IsAllDataRequested, activity.ActivityTraceFlags) = (false, ActivityTraceFlags.None);
+                }
+            },
+        });
+        return trace;
+    }
+}

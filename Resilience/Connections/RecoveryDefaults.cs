@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Net;
+using StackExchange.Redis;
+using StackExchange.Redis.Configuration;
+
+namespace RedisTopologies.Resilience.Connections;
+
+/// <summary>
+/// Wraps the client's provider of defaults, and monitors the multiplexers that use it. The client rereads its defaults each time it needs
+/// them, so they can change during a fault. It never reads the default of an explicit setting.
+/// </summary>
+internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRetryPolicy
+{
+    /// <summary>The number of timeouts without a received byte after which the client closes a connection.</summary>
+    public const int DeadSocketTimeouts = 4;
+
+    /// <summary>The longest expected time between a command's timeout and the client's dead-socket check.</summary>
+    private static readonly TimeSpan CheckWindow = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Rejects new commands for a disconnected server. Commands that are already queued can still succeed.</summary>
+    private static readonly BacklogPolicy RejectNew = new() { QueueWhileDisconnected = false, AbortPendingOnConnectionFailure = false };
+
+    [ThreadStatic]
+    private static long _failedAt;
+
+    private ImmutableList<ConnectionMonitor> _monitors = [];
+    private int _unroutedCommands, _retryChecks;
+
+    public DefaultOptionsProvider Inner { get; set; } = new();
+
+    /// <summary>Gets or sets the host that registered the client, or null if the provider is shared by the process.</summary>
+    public ConnectionHost? Host { get; set; }
+
+    /// <summary>Gets how often a connected client had no server for a command, which happens for a write if it has only replicas.</summary>
+    public int UnroutedCommands => Volatile.Read(ref _unroutedCommands);
+
+    public int RetryChecks => Volatile.Read(ref _retryChecks);
+
+    // Aspire makes the same change, but only if it finds the plain provider, which this one hides.
+    public override bool AbortOnConnectFail => !EndpointProviders.IsPlain(Inner) && Inner.AbortOnConnectFail;
+
+    public override TimeSpan HeartbeatInterval =>
+        Inner.HeartbeatInterval == base.HeartbeatInterval ? RecoveryState.Tick : Inner.HeartbeatInterval;
+
+    public override IReconnectRetryPolicy ReconnectRetryPolicy => Inner.ReconnectRetryPolicy ?? this;
+
+    public override BacklogPolicy BacklogPolicy
+    {
+        get
+        {
+            var monitors = _monitors;
+            if (monitors.TrueForAll(monitor => monitor.IsConnected))
+            {
+                Interlocked.Increment(ref _unroutedCommands);
+            }
+
+            return Inner.BacklogPolicy == BacklogPolicy.Default && monitors.Exists(monitor => monitor.FailsFast == true)
+                && !monitors.Exists(monitor => monitor.FailsFast == false) ? RejectNew : Inner.BacklogPolicy;
+        }
+    }
+
+    // When a command times out, the client's heartbeat reads this property to create the exception. The same thread then reads SyncTimeout
+    // for that connection's dead-socket check. Shortening only that read closes a silent connection early, while commands, other
+    // connections, and replies that are still arriving keep the full timeout.
+    public override bool IncludeDetailInExceptions
+    {
+        get
+        {
+            _failedAt = _monitors.Exists(monitor => monitor.IsUnresponsive) ? Stopwatch.GetTimestamp() : 0;
+            return Inner.IncludeDetailInExceptions;
+        }
+    }
+
+    public override TimeSpan SyncTimeout => _failedAt != 0 && Stopwatch.GetElapsedTime(Interlocked.Exchange(ref _failedAt, 0)) < CheckWindow
+        && _monitors.Exists(monitor => monitor.IsUnresponsive)
+        && ConnectionHost.GetSilenceTimeout(Host) / DeadSocketTimeouts is var shortened && shortened < Inner.SyncTimeout
+            ? shortened
+            : Inner.SyncTimeout;
+
+    public bool ShouldRetry(long currentRetryCount, int timeElapsedMillisecondsSinceLastRetry)
+    {
+        Interlocked.Increment(ref _retryChecks);
+        var (monitors, elapsed) = (_monitors, TimeSpan.FromMilliseconds(timeElapsedMillisecondsSinceLastRetry));
+        return monitors.IsEmpty
+            ? RecoveryState.ShouldRetry(currentRetryCount, elapsed, hasEnded: false, Inner.ConnectTimeout ?? base.SyncTimeout)
+            : monitors.TrueForAll(monitor => monitor.AllowsRetry(currentRetryCount, elapsed));
+    }
+
+    public override bool IsMatch(EndPoint endpoint) => Host is null ? EndpointProviders.IsMatch(this, endpoint) : Inner.IsMatch(endpoint);
+
+    // The inner provider is selected for one endpoint, but another one in the list might require TLS.
+    public override bool GetDefaultSsl(EndPointCollection endPoints) =>
+        (endPoints.Count > 1 && EndpointProviders.IsPlain(Inner) ? EndpointProviders.GetOriginal(endPoints) : Inner)
+            .GetDefaultSsl(endPoints);
+
+    public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
+    {
+        var monitor = new ConnectionMonitor(this, multiplexer);
+        ImmutableInterlocked.Update(ref _monitors, monitors => monitors.Add(monitor));
+        Background.Run(async () =>
+        {
+            await monitor.RunAsync().ConfigureAwait(false);
+            ImmutableInterlocked.Update(ref _monitors, monitors => monitors.Remove(monitor));
+        });
+        return Inner.AfterConnectAsync(multiplexer, log);
+    }
+
+    protected override string GetDefaultClientName() => Inner.ClientName;
+}
