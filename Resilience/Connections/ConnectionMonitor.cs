@@ -11,9 +11,6 @@ internal sealed class ConnectionMonitor
 {
     private const string Silence = "silence", Outage = "outage", Demotion = "demotion";
 
-    /// <summary>The ticks without servers after which a multiplexer counts as disposed. A failover can briefly empty the list.</summary>
-    private const int DisposedTicks = 8;
-
     /// <summary>The margin for the client's clock, which advances in steps of up to 16 milliseconds.</summary>
     private static readonly TimeSpan ClockError = TimeSpan.FromMilliseconds(50);
 
@@ -30,8 +27,8 @@ internal sealed class ConnectionMonitor
     private EndPoint? _primary;
     private Task _search = Task.CompletedTask;
     private long _noAttemptAt;
-    private int _emptyTicks, _unroutedCommands, _retryChecks;
-    private bool _isSentinel;
+    private int _unroutedCommands, _retryChecks;
+    private bool _isSentinel, _isUnresponsive;
 
     public ConnectionMonitor(RecoveryDefaults defaults, ConnectionMultiplexer multiplexer)
     {
@@ -43,7 +40,7 @@ internal sealed class ConnectionMonitor
             new ConfigurationOptions { Defaults = defaults.Inner, SyncTimeout = multiplexer.TimeoutMilliseconds }.ConnectTimeout);
         _endpoints = string.Join(", ", multiplexer.GetEndPoints(configuredOnly: true).Select(EndPointCollection.ToString));
         _primary = Array.Find(servers, IsPrimary)?.EndPoint;
-        _startedOnReplica = multiplexer.IsConnected && _primary is null;
+        _startedOnReplica = servers is [{ IsConnected: true, IsReplica: true }];
         _state = new(asyncTimeout > syncTimeout ? asyncTimeout : syncTimeout)
         {
             FailsFast = !multiplexer.IsConnected && !multiplexer.IsConnecting,
@@ -61,33 +58,23 @@ internal sealed class ConnectionMonitor
     }
 
     /// <summary>Gets whether commands should fail fast, or null if the multiplexer doesn't run the app's commands.</summary>
-    public bool? FailsFast => _isSentinel || _emptyTicks > 0 ? null : _state.FailsFast;
+    public bool? FailsFast => _isSentinel ? null : _state.FailsFast;
 
     public bool IsConnected => _multiplexer.TryGetTarget(out var multiplexer) && multiplexer.IsConnected;
 
-    public bool IsUnresponsive { get; private set; }
-
     private ConnectionHost? Host => _defaults.Host ?? ConnectionHost.Latest;
 
-    public bool AllowsRetry(long count, TimeSpan elapsed) => _emptyTicks > 0 || RecoveryState.ShouldRetry(
+    public bool AllowsRetry(long count, TimeSpan elapsed) => RecoveryState.ShouldRetry(
         count, elapsed, hasEnded: Stopwatch.GetElapsedTime(Volatile.Read(ref _noAttemptAt)) < elapsed - ClockError, _connectTimeout);
 
     public async Task RunAsync()
     {
-        while (_emptyTicks < DisposedTicks)
+        while (TryTick())
         {
-            try
-            {
-                Tick();
-            }
-            catch (Exception)
-            {
-                // The multiplexer or the host was disposed during the tick.
-                IsUnresponsive = _state.FailsFast = false;
-            }
-
             await Task.Delay(RecoveryState.Tick).ConfigureAwait(false);
         }
+
+        SetUnresponsive(false);
     }
 
     private static bool IsPrimary(IServer server) => server is { IsConnected: true, IsReplica: false };
@@ -96,17 +83,46 @@ internal sealed class ConnectionMonitor
         multiplexer.Configuration.Split(',').Select(setting => setting.Split('=')).FirstOrDefault(pair => pair[0] == name) is [_, var text]
         && int.TryParse(text, CultureInfo.InvariantCulture, out var milliseconds) ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
-    private void Tick()
+    private bool TryTick()
     {
-        if (!_multiplexer.TryGetTarget(out var multiplexer) || multiplexer.GetServers() is not { Length: > 0 } servers)
+        if (!_multiplexer.TryGetTarget(out var multiplexer))
         {
-            (_emptyTicks, IsUnresponsive) = (_emptyTicks + 1, false);
-            return;
+            return false;
         }
 
+        try
+        {
+            // The client has no public IsDisposed property. An empty command throws after disposal, and is never sent.
+            _ = multiplexer.GetDatabase(0).StringSetAsync([], When.Always, CommandFlags.None);
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
+        }
+
+        try
+        {
+            Tick(multiplexer, multiplexer.GetServers());
+        }
+        catch (Exception)
+        {
+            // The multiplexer or the logger was disposed during the tick.
+        }
+
+        return true;
+    }
+
+    private void SetUnresponsive(bool value)
+    {
+        _defaults.CountUnresponsive((value ? 1 : 0) - (_isUnresponsive ? 1 : 0));
+        _isUnresponsive = value;
+    }
+
+    private void Tick(ConnectionMultiplexer multiplexer, IServer[] servers)
+    {
         using var activity = Probes.HideFromTraces();
-        (_emptyTicks, _isSentinel) = (0, servers.Any(server => server.ServerType == ServerType.Sentinel));
-        IsUnresponsive = _probes?.Advance(multiplexer, servers) ?? false;
+        _isSentinel = servers.Any(server => server.ServerType == ServerType.Sentinel);
+        SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
         _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
         var layout = servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault();
         var lacksPrimary = servers.Count(IsPrimary) < (layout?.Nodes.Count(node => node is { IsReplica: false, Slots.Count: > 0 }) ?? 1);
@@ -118,14 +134,14 @@ internal sealed class ConnectionMonitor
         var unrouted = Interlocked.Exchange(ref _unroutedCommands, _defaults.UnroutedCommands) != _unroutedCommands && servers.Length == 1;
         var rejecting = Array.FindAll(servers, server =>
             (_readOnly.TryRemove(server.EndPoint, out _) || (unrouted && server.IsReplica)) && isStable && server.IsConnected);
-        _state.Advance(new(isDown, IsConnecting(multiplexer, isDown), IsUnresponsive, lostPrimary, rejecting.Length > 0));
+        _state.Advance(new(isDown, IsConnecting(multiplexer, isDown), _isUnresponsive, lostPrimary, rejecting.Length > 0));
         if (_state.ShouldSearch && multiplexer.IsConnected)
         {
             var demoted = servers.Where(server => server is { IsConnected: true, IsReplica: true } && server.EndPoint.Equals(_primary));
             Search(multiplexer, layout is null ? rejecting.Union(demoted) : [], refresh: servers.Length > 1);
         }
 
-        Report(Silence, IsUnresponsive && !isDown)?.LogSilence(_endpoints);
+        Report(Silence, _isUnresponsive && !isDown)?.LogSilence(_endpoints);
         Report(Outage, _state.FailsFast)?.LogOutage(_endpoints);
         Report(Demotion, _state.ShouldSearch && !isDown)?.LogDemotion(_endpoints);
         if (_state.IsSettled && _faults.Count > 0 && !(lacksPrimary && _faults.Contains(Demotion)))
@@ -171,7 +187,7 @@ internal sealed class ConnectionMonitor
     {
         var (previous, any) = (_sockets, false);
         _sockets = [];
-        foreach (var server in servers)
+        foreach (var server in servers.DistinctBy(server => server.EndPoint))
         {
             var before = previous.GetValueOrDefault(server.EndPoint);
             var now = _sockets[server.EndPoint] = server.IsConnected ? server.GetCounters().Interactive.SocketCount : before;

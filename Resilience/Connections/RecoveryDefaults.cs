@@ -16,16 +16,16 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     public const int DeadSocketTimeouts = 4;
 
     /// <summary>The longest expected time between a command's timeout and the client's dead-socket check.</summary>
-    private static readonly TimeSpan CheckWindow = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan CheckWindow = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Rejects new commands for a disconnected server. Commands that are already queued can still succeed.</summary>
     private static readonly BacklogPolicy RejectNew = new() { QueueWhileDisconnected = false, AbortPendingOnConnectionFailure = false };
 
-    [ThreadStatic]
-    private static long _failedAt;
+    /// <summary>When the caller last saw a failure. Unlike a thread-local value, it can't leak into the thread's next work item.</summary>
+    private readonly AsyncLocal<long> _failedAt = new();
 
     private ImmutableList<ConnectionMonitor> _monitors = [];
-    private int _unroutedCommands, _retryChecks;
+    private int _unroutedCommands, _retryChecks, _unresponsiveMonitors;
 
     public DefaultOptionsProvider Inner { get; set; } = new();
 
@@ -60,23 +60,37 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
         }
     }
 
-    // When a command times out, the client's heartbeat reads this property to create the exception. The same thread then reads SyncTimeout
+    // When a command times out, the client's heartbeat reads this property to create the exception. It then reads SyncTimeout
     // for that connection's dead-socket check. Shortening only that read closes a silent connection early, while commands, other
     // connections, and replies that are still arriving keep the full timeout.
     public override bool IncludeDetailInExceptions
     {
         get
         {
-            _failedAt = _monitors.Exists(monitor => monitor.IsUnresponsive) ? Stopwatch.GetTimestamp() : 0;
+            if (_unresponsiveMonitors > 0)
+            {
+                _failedAt.Value = Stopwatch.GetTimestamp();
+            }
+
             return Inner.IncludeDetailInExceptions;
         }
     }
 
-    public override TimeSpan SyncTimeout => _failedAt != 0 && Stopwatch.GetElapsedTime(Interlocked.Exchange(ref _failedAt, 0)) < CheckWindow
-        && _monitors.Exists(monitor => monitor.IsUnresponsive)
-        && ConnectionHost.GetSilenceTimeout(Host) / DeadSocketTimeouts is var shortened && shortened < Inner.SyncTimeout
-            ? shortened
-            : Inner.SyncTimeout;
+    public override TimeSpan SyncTimeout
+    {
+        get
+        {
+            if (_unresponsiveMonitors == 0 || Stopwatch.GetElapsedTime(_failedAt.Value) > CheckWindow)
+            {
+                return Inner.SyncTimeout;
+            }
+
+            _failedAt.Value = 0;
+            return new(Math.Min(Inner.SyncTimeout.Ticks, ConnectionHost.GetSilenceTimeout(Host).Ticks / DeadSocketTimeouts));
+        }
+    }
+
+    public void CountUnresponsive(int change) => Interlocked.Add(ref _unresponsiveMonitors, change);
 
     public bool ShouldRetry(long currentRetryCount, int timeElapsedMillisecondsSinceLastRetry)
     {
