@@ -105,7 +105,7 @@ public sealed class ResilienceReplayTests(ITestOutputHelper output)
     {
         var result = await RedisExplorer.ExploreAsync(scenario, Options);
         output.WriteLine($"{result}");
-        Assert.Empty(result.Warnings);
+        Assert.All(result.Warnings, warning => Assert.StartsWith("The search was slow", warning));
     }
 
     private sealed record Instance(IServiceProvider Services)

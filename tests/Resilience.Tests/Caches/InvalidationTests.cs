@@ -61,6 +61,26 @@ public sealed class InvalidationTests
     }
 
     [Fact]
+    public async Task An_entry_that_a_failed_eviction_untagged_is_deleted()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        await using var proxy = new TcpProxy(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(proxy.Endpoint);
+        using var other = await CacheApp.StartAsync(redis.Endpoint);
+        await other.WriteAsync(Api.Output, "old");
+        proxy.Arm("ZREM", afterReply: false, async () =>
+        {
+            await other.WriteAsync(Api.Output, "untagged");
+            await redis.RunAsync("ACL SETUSER default -del -unlink");
+        });
+
+        await Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(Api.Output));
+        await redis.RunAsync("ACL SETUSER default +@all");
+
+        await Eventually.Is(async () => await other.ReadAsync(Api.Output) is null);
+    }
+
+    [Fact]
     public async Task A_replayed_tag_does_not_undo_a_later_invalidation()
     {
         await using var redis = await RedisProcess.StartAsync("user app on >secret ~* &* +@all -@write");

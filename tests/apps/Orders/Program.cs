@@ -15,6 +15,11 @@ if (builder.Configuration["BACKEND"] is { } backend)
     return;
 }
 
+if (args.Contains("resilient"))
+{
+    builder.AddRedisResilience();
+}
+
 var isFixed = args.Contains("fixed");
 var options = ConfigurationOptions.Parse(builder.Configuration.GetConnectionString("cache")!);
 options.AbortOnConnectFail = !isFixed;
@@ -37,6 +42,8 @@ app.MapGet("/orders", async () =>
 });
 app.MapGet("/prices", async (HttpRequest request) => (await database.StringGetAsync($"prices{request.QueryString}")).HasValue
     || await database.StringSetAsync($"prices{request.QueryString}", "secret-value", TimeSpan.FromHours(1)));
+app.MapPost("/ids/{id}", (int id) => database.ListRightPushAsync($"{name}:ids", id));
+app.MapGet("/ids", async () => (await database.ListRangeAsync($"{name}:ids")).Select(id => (int)id));
 app.MapGet("/quiet", () => "This doesn't use Redis.");
 
 if (args.Contains("seeder"))

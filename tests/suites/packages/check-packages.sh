@@ -287,6 +287,8 @@ printf '%s: passed\n' "$name"
 
 tests/suites/packages/check-in-process.sh "$work/in-process" "<PackageReference Include=\"RedisTopologies.Testing\" Version=\"$version\" />" "$feed"
 
+tests/suites/packages/check-resilience.sh "$work/resilience" "$feed" "$version" "$port"
+
 for aspire in "$@"; do
   name="The packages with Aspire $aspire"
   # Aspire 17 builds an AppHost only if its CLI is on the PATH, and check-upgrade.sh runs commands with the CLI.
