@@ -17,6 +17,7 @@ internal sealed class ConnectionMonitor
     private readonly RecoveryDefaults _defaults;
     private readonly WeakReference<ConnectionMultiplexer> _multiplexer;
     private readonly RecoveryState _state;
+    private readonly TopologyRefresh _refresh = new();
     private readonly Probes? _probes;
     private readonly TimeSpan _connectTimeout;
     private readonly string _endpoints;
@@ -25,7 +26,6 @@ internal sealed class ConnectionMonitor
     private readonly List<string> _faults = [];
     private Dictionary<EndPoint, long> _sockets = [];
     private EndPoint? _primary;
-    private Task _search = Task.CompletedTask;
     private long _noAttemptAt;
     private int _unroutedCommands, _retryChecks;
     private bool _isSentinel, _isUnresponsive;
@@ -79,23 +79,31 @@ internal sealed class ConnectionMonitor
 
     private static bool IsPrimary(IServer server) => server is { IsConnected: true, IsReplica: false };
 
+    // The client has no public property for this. Disposal clears the counters, and the last call confirms it.
+    private static bool IsDisposed(ConnectionMultiplexer multiplexer) =>
+        !multiplexer.IsConnected && multiplexer.GetCounters().Interactive.SocketCount == 0
+        && multiplexer.ReconfigureAsync("no connections").Exception?.InnerException is ObjectDisposedException;
+
+    // QUIT needs no permission. The server first replies to the earlier commands, and the client then resolves the address again.
+    private static void Quit(IServer server)
+    {
+        try
+        {
+            _ = server.ExecuteAsync("QUIT", [], CommandFlags.FireAndForget);
+        }
+        catch (RedisCommandException)
+        {
+            // The command map disables QUIT.
+        }
+    }
+
     private static TimeSpan? ReadTimeout(ConnectionMultiplexer multiplexer, string name) =>
         multiplexer.Configuration.Split(',').Select(setting => setting.Split('=')).FirstOrDefault(pair => pair[0] == name) is [_, var text]
         && int.TryParse(text, CultureInfo.InvariantCulture, out var milliseconds) ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
     private bool TryTick()
     {
-        if (!_multiplexer.TryGetTarget(out var multiplexer))
-        {
-            return false;
-        }
-
-        try
-        {
-            // The client has no public IsDisposed property. An empty command throws after disposal, and is never sent.
-            _ = multiplexer.GetDatabase(0).StringSetAsync([], When.Always, CommandFlags.None);
-        }
-        catch (ObjectDisposedException)
+        if (!_multiplexer.TryGetTarget(out var multiplexer) || IsDisposed(multiplexer))
         {
             return false;
         }
@@ -107,6 +115,7 @@ internal sealed class ConnectionMonitor
         catch (Exception)
         {
             // The multiplexer or the logger was disposed during the tick.
+            SetUnresponsive(false);
         }
 
         return true;
@@ -120,7 +129,6 @@ internal sealed class ConnectionMonitor
 
     private void Tick(ConnectionMultiplexer multiplexer, IServer[] servers)
     {
-        using var activity = Probes.HideFromTraces();
         _isSentinel = servers.Any(server => server.ServerType == ServerType.Sentinel);
         SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
         _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
@@ -135,10 +143,15 @@ internal sealed class ConnectionMonitor
         var rejecting = Array.FindAll(servers, server =>
             (_readOnly.TryRemove(server.EndPoint, out _) || (unrouted && server.IsReplica)) && isStable && server.IsConnected);
         _state.Advance(new(isDown, IsConnecting(multiplexer, isDown), _isUnresponsive, lostPrimary, rejecting.Length > 0));
-        if (_state.ShouldSearch && multiplexer.IsConnected)
+        if (_state.ShouldSearch && layout is null)
         {
             var demoted = servers.Where(server => server is { IsConnected: true, IsReplica: true } && server.EndPoint.Equals(_primary));
-            Search(multiplexer, layout is null ? rejecting.Union(demoted) : [], refresh: servers.Length > 1);
+            rejecting.Union(demoted).ToList().ForEach(Quit);
+        }
+
+        if (servers.Length > 1 && !_isSentinel)
+        {
+            _refresh.Advance(multiplexer, lostPrimary, _state.ShouldSearch, canHurry: _probes is { IsAnyServerSlow: false });
         }
 
         Report(Silence, _isUnresponsive && !isDown)?.LogSilence(_endpoints);
@@ -199,21 +212,5 @@ internal sealed class ConnectionMonitor
         }
 
         return any;
-    }
-
-    private void Search(ConnectionMultiplexer multiplexer, IEnumerable<IServer> demoted, bool refresh)
-    {
-        if (refresh && _search.IsCompleted)
-        {
-            _search = IgnoreErrorsAsync(() => multiplexer.ConfigureAsync());
-        }
-
-        // QUIT needs no permission. The server first replies to the earlier commands, and the client then resolves the address again.
-        foreach (var server in demoted)
-        {
-            _ = IgnoreErrorsAsync(async () => await server.ExecuteAsync("QUIT").ConfigureAwait(false));
-        }
-
-        static async Task IgnoreErrorsAsync(Func<Task> start) => await start().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -12,15 +12,15 @@ internal sealed class Probes(TimeSpan commandTimeout)
     /// <summary>The maximum number of unanswered probes, which matters if the command timeout is very long.</summary>
     private const int MaxPending = 4096;
 
+    /// <summary>The trace of all probes, whose spans are never exported.</summary>
     private static readonly ActivityTraceId HiddenTrace = CreateHiddenTrace();
 
-    private readonly List<(Task Reply, long SentAt)> _pending = [];
+    private readonly List<(Task Reply, long SentAt, bool IsSubscriber)> _pending = [];
     private long _ticks;
     private volatile bool _pingDenied, _echoDenied, _subscriberDenied;
 
-    /// <summary>Starts an activity whose commands aren't exported as traces.</summary>
-    public static Activity HideFromTraces() =>
-        new Activity(nameof(Probes)).SetParentId(HiddenTrace, ActivitySpanId.CreateRandom()).Start();
+    /// <summary>Gets whether a connected server hasn't yet replied to a probe from an earlier tick.</summary>
+    public bool IsAnyServerSlow => _pending.Exists(probe => !probe.IsSubscriber && probe.SentAt < _ticks);
 
     /// <summary>Sends the probes that are due, and returns whether an earlier one has used half of its timeout.</summary>
     public bool Advance(ConnectionMultiplexer multiplexer, IServer[] servers)
@@ -28,6 +28,8 @@ internal sealed class Probes(TimeSpan commandTimeout)
         _pending.RemoveAll(probe => probe.Reply.IsCompleted);
         if (_ticks++ % IntervalTicks == 0 && _pending.Count < MaxPending)
         {
+            using var activity = new Activity(nameof(Probes));
+            activity.SetParentId(HiddenTrace, ActivitySpanId.CreateRandom()).Start();
             var connected = Array.FindAll(servers, server => server.IsConnected);
             foreach (var server in connected)
             {
@@ -57,13 +59,13 @@ internal sealed class Probes(TimeSpan commandTimeout)
         for (var index = 0; index < servers && !_subscriberDenied; index++)
         {
             _ = index * 2 == servers && subscriber.IsConnected();
-            Send(() => subscriber.PingAsync(role), () => _subscriberDenied = true);
+            Send(() => subscriber.PingAsync(role), () => _subscriberDenied = true, isSubscriber: true);
         }
     }
 
-    private void Send(Func<Task> probe, Action onDenied)
+    private void Send(Func<Task> probe, Action onDenied, bool isSubscriber = false)
     {
-        _pending.Add((SendAsync(), _ticks));
+        _pending.Add((SendAsync(), _ticks, isSubscriber));
 
         async Task SendAsync()
         {

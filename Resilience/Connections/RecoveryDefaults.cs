@@ -43,6 +43,8 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     public override TimeSpan HeartbeatInterval =>
         Inner.HeartbeatInterval == base.HeartbeatInterval ? RecoveryState.Tick : Inner.HeartbeatInterval;
 
+    public override TimeSpan? ConnectTimeout => Inner.ConnectTimeout ?? TopologyRefresh.Timeout;
+
     public override IReconnectRetryPolicy ReconnectRetryPolicy => Inner.ReconnectRetryPolicy ?? this;
 
     public override BacklogPolicy BacklogPolicy

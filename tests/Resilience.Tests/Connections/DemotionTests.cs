@@ -1,0 +1,69 @@
+using TestServers;
+
+namespace Resilience.Tests.Connections;
+
+public sealed class DemotionTests
+{
+    [Fact]
+    public Task A_writer_follows_an_address_that_moves_late() => Task.WhenAll(
+        FollowAsync(ClientKind.Aspire, startsDemoted: false),
+        FollowAsync(ClientKind.BeforeBuild, startsDemoted: false),
+        FollowAsync(ClientKind.Aspire, startsDemoted: true),
+        FollowAsync(ClientKind.BeforeBuild, startsDemoted: true),
+        FollowAsync(ClientKind.Keyed, startsDemoted: false, "user default on nopass ~* &* +@all -quit -info -config -hello"));
+
+    [Fact]
+    public async Task No_write_is_repeated_across_faults()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        await using var replica = await RedisProcess.StartAsync($"replicaof 127.0.0.1 {server.Endpoint.Port}");
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        var writes = new List<Task>();
+        var writer = Task.Run(async () =>
+        {
+            while (await timer.WaitForNextTickAsync())
+            {
+                writes.Add(AppendAsync(writes.Count));
+            }
+        });
+
+        link.Silence();
+        await app.WritesAsync();
+        link.Target = replica.Endpoint;
+        link.Reset();
+        await app.LogsAsync("is a replica");
+        link.Target = server.Endpoint;
+        await app.WritesAsync();
+        timer.Dispose();
+        await writer;
+        await Task.WhenAll(writes).ContinueWith(_ => { }, TaskScheduler.Default);
+
+        var stored = (await ClientApp.SendAsync(server, "LRANGE list 0 -1")).Split(' ').Select(int.Parse).ToArray();
+        Assert.Distinct(stored);
+        Assert.Contains(stored, number => writes[number].IsFaulted);
+        Assert.Empty(Enumerable.Range(0, writes.Count).Where(number => writes[number].IsCompletedSuccessfully).Except(stored));
+
+        async Task AppendAsync(int number) => await app.Database.ListRightPushAsync("list", number);
+    }
+
+    private static async Task FollowAsync(ClientKind kind, bool startsDemoted, params string[] config)
+    {
+        await using var next = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
+        var demote = $"replicaof 127.0.0.1 {next.Endpoint.Port}";
+        await using var server = await RedisProcess.StartAsync(startsDemoted ? [demote] : config);
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address, kind);
+        var receives = await app.SubscribeAsync();
+        var accepted = link.Accepted;
+
+        await ClientApp.SendAsync(server, demote);
+        var writing = app.WritesAsync();
+        await Eventually.Is(() => link.Accepted >= accepted + 2);
+        link.Target = next.Endpoint;
+
+        await writing;
+        await receives();
+    }
+}

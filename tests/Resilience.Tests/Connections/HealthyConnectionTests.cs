@@ -1,0 +1,77 @@
+using RedisTopologies.Resilience.Connections;
+using StackExchange.Redis;
+using TestServers;
+
+namespace Resilience.Tests.Connections;
+
+public sealed class HealthyConnectionTests
+{
+    [Fact]
+    public Task Restricted_connections_are_left_alone() => Task.WhenAll(
+        StayAsync("$PING=,$SUBSCRIBE="),
+        StayAsync("proxy=Twemproxy"),
+        StayAsync("proxy=Envoyproxy"),
+        StayAsync("", "maxmemory 1"),
+        StayAsync("user=app,password=p", "user app on >p ~* resetchannels +@all -ping -quit -info"),
+        StayAsync("", isReplica: true),
+        StayAsync("$INFO=", isReplica: true));
+
+    [Fact]
+    public async Task A_slow_TLS_handshake_is_not_aborted()
+    {
+        using var certificates = new Certificates();
+        await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = certificates });
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{link.Address},ssl=true,checkCertificateRevocation=false",
+            configure: options => options.TrustIssuer(certificates.AuthorityFile));
+        await app.WritesAsync();
+
+        link.HandshakeDelay = TimeSpan.FromSeconds(2.4);
+        link.Reset();
+        await Eventually.Is(() => !app.Client.IsConnected);
+
+        await app.WritesAsync();
+        Assert.Empty(app.Messages);
+    }
+
+    [Fact]
+    public async Task Monitoring_stops_when_a_multiplexer_is_disposed_or_abandoned()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        var disposed = await ConnectionMultiplexer.ConnectAsync(server.Endpoint.ToString());
+        var monitoring = new ConnectionMonitor(ForwardingDefaults.Create()!, disposed).RunAsync();
+        Assert.False(monitoring.IsCompleted);
+        await disposed.DisposeAsync();
+        await monitoring.WaitAsync(Eventually.DefaultDeadline);
+        GC.KeepAlive(disposed);
+
+        var abandoned = await Task.Run(() => new WeakReference(
+            ConnectionMultiplexer.Connect(server.Endpoint.ToString(), options => options.Defaults = ForwardingDefaults.Create()!)));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(700));
+        await Eventually.Is(async () =>
+        {
+            await timer.WaitForNextTickAsync();
+            GC.Collect();
+            return !abandoned.IsAlive;
+        });
+    }
+
+    private static async Task StayAsync(string settings, string config = "", bool isReplica = false)
+    {
+        await using var primary = isReplica ? await RedisProcess.StartAsync() : null;
+        await using var server = await RedisProcess.StartAsync(primary is null ? config : $"replicaof 127.0.0.1 {primary.Endpoint.Port}");
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{link.Address},{settings}");
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+
+        for (var count = 0; count < 40 && await timer.WaitForNextTickAsync(); count++)
+        {
+            await app.Database.StringGetAsync("key");
+            _ = isReplica || await app.Database.StringSetAsync("key", 1, flags: CommandFlags.FireAndForget);
+        }
+
+        Assert.Empty(app.Messages);
+        Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
+        Assert.DoesNotMatch(@"count ([6-9]|\d\d+) reason command", await ClientApp.SendAsync(server, "ACL LOG"));
+    }
+}

@@ -1,0 +1,47 @@
+using StackExchange.Redis;
+using TestServers;
+
+namespace Resilience.Tests.Connections;
+
+public sealed class OutageTests
+{
+    [Fact]
+    public async Task Commands_wait_through_a_blip_and_fail_fast_in_an_outage()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var patient = await ClientApp.ConnectAsync(link.Address, configure: o => o.BacklogPolicy = BacklogPolicy.Default);
+        await using var library = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        var receives = await app.SubscribeAsync();
+        link.Rejects = true;
+        link.Reset();
+        await Eventually.Is(() => !app.Client.IsConnected);
+        var queued = app.Database.StringIncrementAsync("count");
+        link.Rejects = false;
+        Assert.Equal(1, await queued);
+
+        link.Rejects = true;
+        link.Reset();
+        await Task.WhenAll(app.FailsFastAsync(), library.FailsFastAsync(), patient.LogsAsync("unavailable"));
+        queued = patient.Database.StringIncrementAsync("count");
+        link.Rejects = false;
+
+        Assert.Equal(2, await queued);
+        await Task.WhenAll(app.WritesAsync(), library.WritesAsync(), receives());
+    }
+
+    [Fact]
+    public async Task Connections_that_are_accepted_but_never_answered_fail_fast()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
+
+        link.Silence(newConnections: true);
+        await app.FailsFastAsync();
+        link.Silence();
+
+        await app.WritesAsync();
+    }
+}

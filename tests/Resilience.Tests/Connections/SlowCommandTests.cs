@@ -1,0 +1,43 @@
+using StackExchange.Redis;
+using TestServers;
+
+namespace Resilience.Tests.Connections;
+
+public sealed class SlowCommandTests
+{
+    [Fact]
+    public Task A_slow_command_within_its_timeout_succeeds() => Task.WhenAll(
+        BlockAsync("", seconds: 4),
+        BlockAsync("syncTimeout=30000", seconds: 7),
+        BlockAsync("asyncTimeout=30000", seconds: 7),
+        BlockAsync("syncTimeout=30000,asyncTimeout=1000", seconds: 7, synchronous: true));
+
+    [Fact]
+    public async Task A_large_reply_that_is_still_arriving_keeps_its_connection()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address + ",allowAdmin=true");
+        await app.Database.StringSetRangeAsync("large", 20_000_000, "x");
+        var id = (long)await app.Database.ExecuteAsync("CLIENT", "ID");
+
+        link.BytesPerSecond = 3_000_000;
+        await Assert.ThrowsAsync<RedisTimeoutException>(() => app.Database.StringGetAsync("large"));
+        await app.WritesAsync();
+
+        Assert.Equal(id, (long)await app.Database.ExecuteAsync("CLIENT", "ID"));
+    }
+
+    // To the client, a blocking command looks the same as a long script, but it uses no CPU.
+    private static async Task BlockAsync(string settings, int seconds, bool synchronous = false)
+    {
+        await using var server = await RedisProcess.StartAsync();
+        await using var app = await ClientApp.ConnectAsync($"{server.Endpoint},{settings}");
+
+        var reply = synchronous
+            ? Task.Run(() => app.Database.Execute("BLPOP", "list", seconds))
+            : app.Database.ExecuteAsync("BLPOP", "list", seconds);
+
+        Assert.True((await reply).IsNull);
+    }
+}
