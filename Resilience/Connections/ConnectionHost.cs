@@ -38,16 +38,16 @@ internal sealed partial class ConnectionHost(IOptions<RedisResilienceOptions> op
 
     public void CountReconnection(string reason) => metrics.Reconnections.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
-    [LoggerMessage(1, LogLevel.Warning, "Redis at {Endpoints} is unresponsive. The connection will be replaced if it stays silent.")]
+    [LoggerMessage(1, LogLevel.Warning, "A connection to Redis ({Endpoints}) is unresponsive. It will be replaced if it stays silent.")]
     public partial void LogSilence(string endpoints);
 
-    [LoggerMessage(2, LogLevel.Warning, "Redis at {Endpoints} is unavailable. Reconnecting in the background.")]
+    [LoggerMessage(2, LogLevel.Warning, "A Redis server ({Endpoints}) is unavailable. Reconnecting in the background.")]
     public partial void LogOutage(string endpoints);
 
-    [LoggerMessage(3, LogLevel.Warning, "Redis at {Endpoints} is a replica. Reconnecting until the client reaches a primary.")]
+    [LoggerMessage(3, LogLevel.Warning, "A Redis server ({Endpoints}) is a replica. Reconnecting to reach a primary.")]
     public partial void LogDemotion(string endpoints);
 
-    [LoggerMessage(4, LogLevel.Information, "The connection to Redis at {Endpoints} has recovered.")]
+    [LoggerMessage(4, LogLevel.Information, "The connection to Redis ({Endpoints}) has recovered.")]
     public partial void LogRecovery(string endpoints);
 
     [LoggerMessage(5, LogLevel.Warning, "Redis connection recovery is off, because it requires dynamic code. Turn off PublishAot.")]

@@ -11,6 +11,9 @@ internal sealed class ConnectionMonitor
 {
     private const string Silence = "silence", Outage = "outage", Demotion = "demotion";
 
+    /// <summary>The extra pool threads for a Sentinel failover, during which the client blocks several for each Sentinel.</summary>
+    private const int SentinelThreads = 16;
+
     /// <summary>The margin for the client's clock, which advances in steps of up to 16 milliseconds.</summary>
     private static readonly TimeSpan ClockError = TimeSpan.FromMilliseconds(50);
 
@@ -79,6 +82,16 @@ internal sealed class ConnectionMonitor
 
     private static bool IsPrimary(IServer server) => server is { IsConnected: true, IsReplica: false };
 
+    /// <summary>Raises the thread pool's minimum, unless it has already been changed. Threads are still created only on demand.</summary>
+    private static void ReserveSentinelThreads()
+    {
+        ThreadPool.GetMinThreads(out var workers, out var completionPorts);
+        if (workers == Environment.ProcessorCount)
+        {
+            ThreadPool.SetMinThreads(workers + SentinelThreads, completionPorts);
+        }
+    }
+
     // The client has no public property for this. Disposal clears the counters, and the last call confirms it.
     private static bool IsDisposed(ConnectionMultiplexer multiplexer) =>
         !multiplexer.IsConnected && multiplexer.GetCounters().Interactive.SocketCount == 0
@@ -129,7 +142,12 @@ internal sealed class ConnectionMonitor
 
     private void Tick(ConnectionMultiplexer multiplexer, IServer[] servers)
     {
-        _isSentinel = servers.Any(server => server.ServerType == ServerType.Sentinel);
+        if (!_isSentinel && servers.Any(server => server.ServerType == ServerType.Sentinel))
+        {
+            _isSentinel = true;
+            ReserveSentinelThreads();
+        }
+
         SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
         _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
         var layout = servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault();

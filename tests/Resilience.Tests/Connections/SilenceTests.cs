@@ -51,6 +51,25 @@ public sealed class SilenceTests
         Assert.DoesNotContain(own, span => span.DisplayName == "PING");
     }
 
+    [Fact]
+    public async Task A_silent_multiplexer_does_not_affect_another_for_the_same_endpoint()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var silent = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        link.Silence();
+        await using var healthy = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+
+        var recovery = silent.WritesAsync();
+        while (!recovery.IsCompleted)
+        {
+            await healthy.Database.ExecuteAsync("BLPOP", "list", 3);
+        }
+
+        await recovery;
+        Assert.Equal(1, healthy.Client.GetCounters().Interactive.SocketCount);
+    }
+
     private static async Task RecoverAsync(ClientKind kind, string settings, Action<ConfigurationOptions>? configure = null)
     {
         await using var server = await RedisProcess.StartAsync("user app on >token ~* &* +@all");
