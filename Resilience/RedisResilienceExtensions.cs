@@ -38,7 +38,7 @@ public static class RedisResilienceExtensions
             builder.Metrics.EnableMetrics(ResilienceMetrics.MeterName);
             ConnectionRegistration.Add(services);
             BuildHook.Add(services, CacheRegistration.Add);
-            BuildHook.Add(services, DegradedHealthCheck.Add);
+            BuildHook.Add(services, ResilientHealthCheck.Add);
         }
 
         if (configure is not null)

@@ -1,9 +1,11 @@
+using System.Globalization;
+
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Decides what happens when a read, a write, or an invalidation of one cache is slow or fails.</summary>
 internal sealed class CacheGuard
 {
-    /// <summary>The key that is read to test a connection. It's never written.</summary>
+    /// <summary>The end of the keys that are read to test a connection. They're never written.</summary>
     public const string ProbeKey = "redis-resilience-probe";
 
     private readonly Func<string, Task<byte[]?>> _read;
@@ -19,7 +21,7 @@ internal sealed class CacheGuard
         (_read, _options, Telemetry) = (read, options, telemetry);
         _bypass = new Bypass(ProbeAsync, options.CacheTimeout, telemetry, stopped);
         _queue = new InvalidationQueue(options.MaxPendingInvalidations, telemetry.PendingChanged);
-        _replayer = new Replayer(_queue, telemetry, stopped);
+        _replayer = new Replayer(_queue, _bypass, telemetry, stopped);
         _quarantine = new Quarantine(options.MaxEntryLifetime, TimeProvider.System);
     }
 
@@ -31,7 +33,7 @@ internal sealed class CacheGuard
 
     public bool IsPending(string key) => _queue.Covers(key);
 
-    public Task ProbeAsync() => Start(ProbeKey, _read);
+    public Task ProbeAsync(int variant) => Start(string.Create(CultureInfo.InvariantCulture, $"{variant}:{ProbeKey}"), _read);
 
     /// <summary>Starts a read. The first call to a cache can block while the client connects, so it runs on another thread.</summary>
     public Task<byte[]?> Start(string key, Func<string, Task<byte[]?>> read) => _hasConnected ? read(key) : StartDetached(key, read);
@@ -66,7 +68,7 @@ internal sealed class CacheGuard
         var generation = _quarantine.Generation;
         var operation = Start(write);
         await operation.WaitQuietlyAsync(_options.CacheTimeout, caller).ConfigureAwait(false);
-        if (!operation.IsCompletedSuccessfully && operation.Exception?.InnerException is not ArgumentException)
+        if (!operation.IsCompletedSuccessfully && !operation.HasAppError())
         {
             Enqueue(deletion, after: operation);
         }

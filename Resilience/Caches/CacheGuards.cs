@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -21,6 +22,8 @@ internal sealed class CacheGuards(
 
     public ILogger Logger { get; } = loggers.CreateLogger("RedisTopologies.Resilience.Caches");
 
+    public bool HasDistributedCache => _guards.Keys.Any(cache => cache is IDistributedCache);
+
     public CacheGuard Get(object cache, string name, Func<string, Task<byte[]?>> read) =>
         _guards.GetOrAdd(cache, new CacheGuard(read, options.Value, new CacheTelemetry(name, Logger, metrics), _stopped.Token));
 
@@ -33,7 +36,7 @@ internal sealed class CacheGuards(
         Task ConnectAsync()
         {
             resolveCaches();
-            return Task.WhenAll(_guards.Values.Select(guard => guard.ProbeAsync()));
+            return Task.WhenAll(_guards.Values.Select(guard => guard.ProbeAsync(variant: 0)));
         }
     }
 

@@ -15,6 +15,8 @@ internal static class CacheRegistration
     private const string OutputCacheAssembly = "Microsoft.AspNetCore.OutputCaching.StackExchangeRedis";
     private const string HybridCacheAssembly = "Microsoft.Extensions.Caching.Hybrid";
 
+    private static readonly Type[] Stores = [typeof(IDistributedCache), typeof(IOutputCacheStore)];
+
     public static void Add(IServiceCollection services)
     {
         List<ServiceDescriptor> decorated = [];
@@ -27,7 +29,16 @@ internal static class CacheRegistration
             }
         }
 
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CacheGuards>(provider, () => Resolve(provider, decorated)));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CacheGuards>(provider, () =>
+        {
+            foreach (var type in Stores.Except(decorated.Select(service => service.ServiceType)))
+            {
+                WarnIfRedis(provider, type);
+            }
+
+            Resolve(provider, decorated);
+        }));
+        services.AddSingleton(new RedisUsage(IsConfigured(services, RedisCacheAssembly), IsConfigured(services, OutputCacheAssembly)));
         services.AddHostedService(provider => provider.GetRequiredService<CacheGuards>());
     }
 
@@ -47,12 +58,13 @@ internal static class CacheRegistration
         var service = original.Descriptor.ServiceType;
         if (service == typeof(IDistributedCache) && (original.Factory is not null || IsFrom(original.Type, RedisCacheAssembly)))
         {
-            return (provider, key) => DecorateDistributedCache(provider, key, (IDistributedCache)original.Create(provider, key));
+            return (provider, key) => DecorateDistributedCache(provider, key, original);
         }
 
-        if (service == typeof(HybridCache) && IsFrom(original.Type ?? original.Factory?.Method.DeclaringType, HybridCacheAssembly))
+        if (service == typeof(HybridCache) && original.Instance is null
+            && IsFrom(original.Type ?? original.Factory?.Method.DeclaringType, HybridCacheAssembly))
         {
-            return (provider, key) => original.Create(new HybridCacheServices(provider), key);
+            return (provider, key) => ResilientHybridCache.Wrap((HybridCache)original.Create(new HybridCacheServices(provider), key));
         }
 
         return service == typeof(IOutputCacheStore) && original.Instance is null && IsFrom(original.Type, OutputCacheAssembly)
@@ -60,11 +72,25 @@ internal static class CacheRegistration
             : null;
     }
 
-    private static IDistributedCache DecorateDistributedCache(IServiceProvider provider, object? key, IDistributedCache cache)
+    private static IDistributedCache DecorateDistributedCache(IServiceProvider provider, object? key, Registration original)
     {
+        var cache = (IDistributedCache)original.Create(provider, key);
         string[] prefixes = [.. provider.GetRequiredService<IOptions<RedisResilienceOptions>>().Value.CacheKeyPrefixes];
-        return prefixes.Length > 0 && IsFrom(cache.GetType(), RedisCacheAssembly)
-            ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), name => IsCacheKey(name, prefixes), cache as IDisposable)
+        if (!IsFrom(cache.GetType(), RedisCacheAssembly))
+        {
+            // A decorator is protected if the cache inside it is registered too, and that one has been created by now.
+            if (prefixes.Length > 0 && !provider.GetRequiredService<CacheGuards>().HasDistributedCache)
+            {
+                WarnIfRedis(provider, typeof(IDistributedCache));
+            }
+
+            return cache;
+        }
+
+        // The container disposes what a factory returns, so an instance that the app owns is always wrapped.
+        var owned = original.Instance is null ? cache as IDisposable : null;
+        return prefixes.Length > 0 || owned is null
+            ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), name => IsCacheKey(name, prefixes), owned)
             : cache;
     }
 
@@ -93,7 +119,22 @@ internal static class CacheRegistration
         .GetRequiredService<CacheGuards>()
         .Get(cache, key?.ToString() ?? "distributed", name => cache.GetAsync(name, CancellationToken.None));
 
+    /// <summary>Warns that a service isn't guarded, if the app has configured Redis for it.</summary>
+    private static void WarnIfRedis(IServiceProvider provider, Type service)
+    {
+        var usage = provider.GetRequiredService<RedisUsage>();
+        if (service == typeof(IOutputCacheStore) ? usage.HasOutputCache : usage.HasDistributedCache)
+        {
+            CacheTelemetry.LogUnsupported(provider.GetRequiredService<CacheGuards>().Logger, service.Name);
+        }
+    }
+
+    private static bool IsConfigured(IServiceCollection services, string assembly) =>
+        services.Any(service => service.ServiceType.GenericTypeArguments is [var options] && IsFrom(options, assembly));
+
     private static bool IsFrom(Type? type, string assembly) => type?.Assembly.GetName().Name == assembly;
+
+    private sealed record RedisUsage(bool HasDistributedCache, bool HasOutputCache);
 
     /// <summary>Gives keyed and unkeyed service descriptors the same shape.</summary>
     private sealed record Registration(ServiceDescriptor Descriptor)
@@ -138,7 +179,7 @@ internal static class CacheRegistration
                     cache, GetGuard(provider, key, cache), provider.GetService<TimeProvider>() ?? TimeProvider.System);
             }
 
-            CacheTelemetry.LogUnsupported(provider.GetRequiredService<CacheGuards>().Logger, nameof(HybridCache), cache.GetType());
+            WarnIfRedis(provider, typeof(HybridCache));
             return service;
         }
     }

@@ -43,9 +43,9 @@ internal sealed partial class CacheTelemetry(string cache, ILogger logger, Resil
 
     public void Lost(int count) => LogLost(logger, count, cache);
 
-    [LoggerMessage(108, LogLevel.Warning, "{Service} isn't protected from Redis failures, because it uses {Type}. AddRedisResilience "
-        + "supports only singletons of Microsoft's Redis caches.")]
-    public static partial void LogUnsupported(ILogger logger, string service, Type type);
+    [LoggerMessage(108, LogLevel.Warning, "{Service} doesn't fail open, because its Redis cache is wrapped, subclassed, or not a "
+        + "singleton. To protect it, register Microsoft's Redis cache directly.")]
+    public static partial void LogUnsupported(ILogger logger, string service);
 
     private static bool IsFirst(ref long last) =>
         Environment.TickCount64 - Interlocked.Exchange(ref last, Environment.TickCount64) >= QuietMilliseconds;
@@ -60,8 +60,8 @@ internal sealed partial class CacheTelemetry(string cache, ILogger logger, Resil
     [LoggerMessage(103, LogLevel.Information, "Redis has recovered, and the {Cache} cache is in use again.")]
     private static partial void LogBypassEnded(ILogger logger, string cache);
 
-    [LoggerMessage(104, LogLevel.Warning, "Invalidations of the {Cache} cache are waiting for Redis. Other instances can read stale "
-        + "entries until they're replayed.")]
+    [LoggerMessage(104, LogLevel.Warning, "Invalidations of the {Cache} cache are waiting for Redis. Until they're replayed, this "
+        + "instance ignores the entries that they might apply to, and other instances can read stale ones.")]
     private static partial void LogReplayDelayed(ILogger logger, string cache);
 
     [LoggerMessage(105, LogLevel.Information, "Replayed the pending invalidations of the {Cache} cache.")]

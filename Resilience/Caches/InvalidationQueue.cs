@@ -11,7 +11,8 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
     private const int CharactersPerPlace = 256;
 
     private readonly Dictionary<(string Name, bool IsTag), LinkedListNode<Entry>> _entries = [];
-    private readonly LinkedList<Entry> _ready = new();
+    private readonly LinkedList<Entry> _removals = new();
+    private readonly LinkedList<Entry> _repairs = new();
     private volatile int _count;
     private int _places;
     private int _tags;
@@ -48,17 +49,19 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
                 Account(invalidation, 1);
             }
 
+            node.Value.IsExplicit |= isExplicit;
             return Begin(node);
         }
     }
 
-    /// <summary>Begins the replay of entries that have no write in flight, starting with those that have waited longest.</summary>
+    /// <summary>Begins the replay of entries that have no write in flight, alternating between explicit removals and the rest.</summary>
     public List<Ticket> Take(int limit)
     {
         lock (_entries)
         {
             List<Ticket> tickets = [];
-            while (tickets.Count < limit && _ready.First is { } node)
+            while (tickets.Count < limit
+                && (tickets.Count % 2 == 0 ? _removals.First ?? _repairs.First : _repairs.First ?? _removals.First) is { } node)
             {
                 tickets.Add(Begin(node));
             }
@@ -89,7 +92,7 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
 
             if (entry.Repaired < entry.Failures)
             {
-                _ready.AddLast(ticket.Node);
+                (entry.IsExplicit ? _removals : _repairs).AddLast(ticket.Node);
                 return true;
             }
 
@@ -120,6 +123,8 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
     internal sealed class Entry(Invalidation invalidation)
     {
         public Invalidation Invalidation => invalidation;
+
+        public bool IsExplicit { get; set; }
 
         public int InFlight { get; set; }
 

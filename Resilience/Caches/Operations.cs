@@ -51,7 +51,11 @@ internal static class Operations
         operation.IsCompletedSuccessfully || operation.Exception?.GetBaseException() is RedisServerException;
 
     /// <summary>Returns whether an operation failed because of the app's code or configuration. Such errors are never hidden.</summary>
-    public static bool HasAppError(this Task operation) => operation.Exception?.Flatten().InnerException is not
-        (null or RedisException or RedisCommandException or TimeoutException or OperationCanceledException
-            or IOException or SocketException);
+    public static bool HasAppError(this Task operation) => operation.Exception?.Flatten().InnerException switch
+    {
+        RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
+        null or RedisException or RedisCommandException => false,
+        TimeoutException or OperationCanceledException or IOException or SocketException => false,
+        _ => true,
+    };
 }

@@ -36,9 +36,13 @@ internal sealed class OutputCacheIndex
 
     public IOutputCacheStore Store { get; }
 
-    /// <summary>Tags an entry that the store has just written. The score is the expiration time, as in the store.</summary>
-    public Task ConfirmTagsAsync(string key, string[] tags, TimeSpan validFor) => Task.WhenAll(tags.Select(tag =>
-        _database!.SortedSetAddAsync(TagKey(tag), key, (TimeProvider.System.GetUtcNow() + validFor).ToUnixTimeMilliseconds())));
+    /// <summary>Tags an entry that the store is writing. The score is the expiration time, as in the store.</summary>
+    public Task TagAsync(string key, string[] tags, TimeSpan validFor) => Task.WhenAll(tags.Select(async tag =>
+    {
+        var database = await GetDatabaseAsync().ConfigureAwait(false);
+        var expiration = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() + (long)validFor.TotalMilliseconds;
+        await database.SortedSetAddAsync(TagKey(tag), key, expiration).ConfigureAwait(false);
+    }));
 
     public async Task DeleteAsync(string key) =>
         await (await GetDatabaseAsync().ConfigureAwait(false)).KeyDeleteAsync(ValueKey(key)).ConfigureAwait(false);

@@ -1,13 +1,17 @@
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Sends pending invalidations until they succeed.</summary>
-internal sealed class Replayer(InvalidationQueue queue, CacheTelemetry telemetry, CancellationToken stopped)
+internal sealed class Replayer(InvalidationQueue queue, Bypass bypass, CacheTelemetry telemetry, CancellationToken stopped)
 {
     /// <summary>The number of invalidations in flight while Redis accepts them.</summary>
     private const int BatchSize = 500;
 
     /// <summary>The number of invalidations in flight while all of them fail.</summary>
     private const int TrialSize = 2;
+
+    /// <summary>The number of retry intervals between replays while Redis is too slow for this instance.</summary>
+    /// <remarks>Every skipped write queues a deletion. Without a pause, it would keep emptying the cache for healthy instances.</remarks>
+    private const int SlowPauseIntervals = 10;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
 
@@ -45,8 +49,13 @@ internal sealed class Replayer(InvalidationQueue queue, CacheTelemetry telemetry
                 telemetry.ReplayDelayed();
             }
 
+            var isCaughtUp = failures == 0 && results.Length < size;
             size = failures > 0 && failures == results.Length ? TrialSize : BatchSize;
             await Task.Delay(failures > 0 || results.Length == 0 ? RetryInterval : TimeSpan.Zero, stopped).ConfigureAwait(false);
+            for (var i = 0; i < SlowPauseIntervals && isCaughtUp && bypass.IsFailing; i++)
+            {
+                await Task.Delay(RetryInterval, stopped).ConfigureAwait(false);
+            }
         }
 
         if (isDelayed)

@@ -42,11 +42,8 @@ internal sealed class ResilientOutputCache(IOutputCacheStore inner, OutputCacheI
         var (copy, tagsCopy) = (value.ToArray(), tags.ToArray());
         return new(guard.WriteAsync(WriteAsync, Deletion(key), cancellationToken));
 
-        async Task WriteAsync()
-        {
-            await inner.SetAsync(key, copy, tagsCopy, validFor, CancellationToken.None).ConfigureAwait(false);
-            await index.ConfirmTagsAsync(key, tagsCopy, validFor).ConfigureAwait(false);
-        }
+        Task WriteAsync() => Task.WhenAll(
+            inner.SetAsync(key, copy, tagsCopy, validFor, CancellationToken.None).AsTask(), index.TagAsync(key, tagsCopy, validFor));
     }
 
     public ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)

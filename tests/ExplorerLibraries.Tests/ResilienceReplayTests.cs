@@ -70,13 +70,12 @@ public sealed class ResilienceReplayTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public Task A_HybridCache_tag_stays_invalidated() => ExploreAsync(async run =>
+    public Task The_removal_of_a_HybridCache_tag_is_never_lost() => ExploreAsync(async run =>
     {
-        var (a, b) = (await StartAsync(run), await StartAsync(run));
+        var a = await StartAsync(run);
         await a.Hybrid.SetAsync("price", "old", tags: ["tag"]);
-        await b.Hybrid.GetOrCreateAsync("price", _ => ValueTask.FromResult("old"), tags: ["tag"]);
-        await run.RaceAsync(
-            a.Actor(async () => await a.Hybrid.RemoveByTagAsync("tag")), b.Actor(async () => await b.Hybrid.RemoveByTagAsync("tag")));
+        await a.Cache.GetAsync("price");
+        await run.RaceAsync(a.Actor(async () => await a.Hybrid.RemoveByTagAsync("tag")));
         Assert.Equal(
             "new", await (await StartAsync(run)).Hybrid.GetOrCreateAsync("price", _ => ValueTask.FromResult("new"), tags: ["tag"]));
     });

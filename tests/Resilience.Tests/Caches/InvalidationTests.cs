@@ -28,6 +28,30 @@ public sealed class InvalidationTests
         Assert.ThrowsAnyAsync<OperationCanceledException>(() => app.Cache.RemoveAsync(CacheApp.Key, new CancellationToken(true))));
 
     [Fact]
+    public Task A_failure_does_not_skip_the_other_keys_of_a_removal() => AssertRepairedAsync(Api.Hybrid, defers: false, app =>
+        Assert.ThrowsAsync<RedisServerException>(() => app.Get<HybridCache>().RemoveAsync(["first", $"hybrid:{CacheApp.Key}"]).AsTask()));
+
+    [Fact]
+    public Task A_failure_does_not_skip_the_other_tags_of_a_removal() => AssertRepairedAsync(Api.HybridTag, defers: false, app =>
+        Assert.ThrowsAsync<RedisServerException>(() => app.Get<HybridCache>().RemoveByTagAsync(["first", "tag"]).AsTask()));
+
+    [Fact]
+    public async Task Shutting_down_finishes_the_replay()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync(redis.Endpoint);
+        await app.WriteAsync(Api.Async, "old");
+        await redis.RejectWritesAsync();
+        await app.WriteAsync(Api.Async, "new");
+        await app.WaitForFailedReplayAsync();
+
+        await redis.RejectWritesAsync(false);
+        await app.Host.StopAsync();
+
+        Assert.Equal(":0", await redis.RunAsync("DBSIZE"));
+    }
+
+    [Fact]
     public async Task An_update_during_a_bypass_deletes_the_old_value()
     {
         await using var redis = await RedisProcess.StartAsync();

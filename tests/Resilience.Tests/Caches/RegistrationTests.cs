@@ -6,6 +6,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -84,6 +85,27 @@ public sealed class RegistrationTests
         await redis.KillAsync();
 
         Assert.Equal(HealthStatus.Unhealthy, (await app.Get<HealthCheckService>().CheckHealthAsync()).Status);
+    }
+
+    [Fact]
+    public async Task A_client_of_a_replica_is_healthy()
+    {
+        await using var primary = await RedisProcess.StartAsync();
+        await using var replica = await RedisProcess.StartAsync($"replicaof {primary.Endpoint.Host} {primary.Endpoint.Port}");
+        using var app = await CacheApp.StartAsync(replica.Endpoint, options => options.RequireRedis = true);
+
+        await Eventually.Is(async () => (await app.Get<HealthCheckService>().CheckHealthAsync()).Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_cache_that_cannot_be_guarded_is_reported()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync(
+            redis.Endpoint, register: builder => builder.Services.Replace(ServiceDescriptor.Transient<IDistributedCache, RedisCache>()));
+
+        await Eventually.Is(() => app.CountLogs("IDistributedCache doesn't fail open") == 1);
+        Assert.Equal(0, app.CountLogs("IOutputCacheStore"));
     }
 
     [Fact]
