@@ -28,10 +28,10 @@ internal sealed class ConnectionMonitor
     private readonly ConcurrentDictionary<EndPoint, bool> _readOnly = [];
     private readonly List<string> _faults = [];
     private Dictionary<EndPoint, long> _sockets = [];
-    private EndPoint? _primary;
+    private EndPoint? _primary, _abandoned;
     private long _noAttemptAt;
     private int _unroutedCommands, _retryChecks;
-    private bool _isSentinel, _isUnresponsive;
+    private bool _isSentinel, _isUnresponsive, _mayFailFast, _isWriter;
 
     public ConnectionMonitor(RecoveryDefaults defaults, ConnectionMultiplexer multiplexer)
     {
@@ -49,6 +49,9 @@ internal sealed class ConnectionMonitor
             FailsFast = !multiplexer.IsConnected && !multiplexer.IsConnecting,
         };
 
+        // A library might subscribe only once at startup, so its commands keep waiting until it has connected.
+        _mayFailFast = defaults.Host is not null || multiplexer.IsConnected;
+
         // Probes are asynchronous. If they timed out much sooner than a synchronous command, they would close its connection.
         _probes = syncTimeout > asyncTimeout * RecoveryDefaults.DeadSocketTimeouts ? null : new(asyncTimeout);
         multiplexer.ErrorMessage += (_, error) =>
@@ -61,7 +64,7 @@ internal sealed class ConnectionMonitor
     }
 
     /// <summary>Gets whether commands should fail fast, or null if the multiplexer doesn't run the app's commands.</summary>
-    public bool? FailsFast => _isSentinel ? null : _state.FailsFast;
+    public bool? FailsFast => _isSentinel ? null : _state.FailsFast && _mayFailFast;
 
     public bool IsConnected => _multiplexer.TryGetTarget(out var multiplexer) && multiplexer.IsConnected;
 
@@ -116,13 +119,13 @@ internal sealed class ConnectionMonitor
 
     private bool TryTick()
     {
-        if (!_multiplexer.TryGetTarget(out var multiplexer) || IsDisposed(multiplexer))
-        {
-            return false;
-        }
-
         try
         {
+            if (!_multiplexer.TryGetTarget(out var multiplexer) || IsDisposed(multiplexer))
+            {
+                return false;
+            }
+
             Tick(multiplexer, multiplexer.GetServers());
         }
         catch (Exception)
@@ -148,6 +151,7 @@ internal sealed class ConnectionMonitor
             ReserveSentinelThreads();
         }
 
+        _mayFailFast |= multiplexer.IsConnected;
         SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
         _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
         var layout = servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault();
@@ -155,16 +159,16 @@ internal sealed class ConnectionMonitor
         var lostPrimary = lacksPrimary && _primary is not null && !_startedOnReplica;
         var isDown = !multiplexer.IsConnected || (lostPrimary && servers.Any(server => server is { IsConnected: false, IsReplica: false }));
 
-        // A handshake can cause both signs of a rejected write, so they're ignored just after one.
-        var isStable = !CountReconnections(servers);
-        var unrouted = Interlocked.Exchange(ref _unroutedCommands, _defaults.UnroutedCommands) != _unroutedCommands && servers.Length == 1;
-        var rejecting = Array.FindAll(servers, server =>
-            (_readOnly.TryRemove(server.EndPoint, out _) || (unrouted && server.IsReplica)) && isStable && server.IsConnected);
+        var rejecting = FindRejecting(servers, lacksPrimary);
         _state.Advance(new(isDown, IsConnecting(multiplexer, isDown), _isUnresponsive, lostPrimary, rejecting.Length > 0));
-        if (_state.ShouldSearch && layout is null)
+        _isWriter = rejecting.Length > 0 || _defaults.HasExplicitBacklog || (_isWriter && !_state.IsSettled);
+        if (_state.ShouldSearch && _isWriter && layout is null)
         {
-            var demoted = servers.Where(server => server is { IsConnected: true, IsReplica: true } && server.EndPoint.Equals(_primary));
-            rejecting.Union(demoted).ToList().ForEach(Quit);
+            foreach (var server in rejecting.Union(servers.Where(IsDemoted)))
+            {
+                _abandoned = server.EndPoint;
+                Quit(server);
+            }
         }
 
         if (servers.Length > 1 && !_isSentinel)
@@ -174,12 +178,25 @@ internal sealed class ConnectionMonitor
 
         Report(Silence, _isUnresponsive && !isDown)?.LogSilence(_endpoints);
         Report(Outage, _state.FailsFast)?.LogOutage(_endpoints);
-        Report(Demotion, _state.ShouldSearch && !isDown)?.LogDemotion(_endpoints);
+        Report(Demotion, _state.ShouldSearch && _isWriter && !isDown)?.LogDemotion(_endpoints);
         if (_state.IsSettled && _faults.Count > 0 && !(lacksPrimary && _faults.Contains(Demotion)))
         {
             _faults.Clear();
             Host?.LogRecovery(_endpoints);
         }
+    }
+
+    private bool IsDemoted(IServer server) => server is { IsConnected: true, IsReplica: true } && server.EndPoint.Equals(_primary);
+
+    /// <summary>Returns the servers for which a write has failed since the last tick because they're replicas.</summary>
+    private IServer[] FindRejecting(IServer[] servers, bool lacksPrimary)
+    {
+        // A handshake can cause both signs of a rejected write, so they're ignored just after one.
+        var isStable = !HandleReconnections(servers);
+        var unrouted = Interlocked.Exchange(ref _unroutedCommands, _defaults.UnroutedCommands) != _unroutedCommands && lacksPrimary;
+        return Array.FindAll(servers, server =>
+            (_readOnly.TryRemove(server.EndPoint, out _) || (unrouted && (servers.Length == 1 || IsDemoted(server))))
+            && isStable && server.IsConnected);
     }
 
     /// <summary>Records a fault, and returns the host to log it to if it's new.</summary>
@@ -213,8 +230,8 @@ internal sealed class ConnectionMonitor
         return status.Contains(": ConnectedEstablishing", StringComparison.Ordinal);
     }
 
-    /// <summary>Counts the servers that have a new connection, and returns whether there are any.</summary>
-    private bool CountReconnections(IServer[] servers)
+    /// <summary>Counts new connections, moves subscriptions once a demotion is over, and returns whether there were any.</summary>
+    private bool HandleReconnections(IServer[] servers)
     {
         var (previous, any) = (_sockets, false);
         _sockets = [];
@@ -226,6 +243,11 @@ internal sealed class ConnectionMonitor
             {
                 any = true;
                 Host?.CountReconnection(_faults is [.., var fault] ? fault : Outage);
+                if (server.EndPoint.Equals(_abandoned) && IsPrimary(server))
+                {
+                    _abandoned = null;
+                    _defaults.Subscribers.Close(server.EndPoint);
+                }
             }
         }
 

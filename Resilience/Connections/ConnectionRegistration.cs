@@ -13,6 +13,15 @@ internal static class ConnectionRegistration
         services.AddSingleton<ConnectionHost>();
         services.AddHostedService(provider => provider.GetRequiredService<ConnectionHost>());
         BuildHook.Add(services, ConfigureClients);
+
+        // This covers a client from a service provider that the app builds before the host.
+        PostConfigure(services, (options, host) =>
+        {
+            if (options is { EndPoints.Count: > 0 } && options.Defaults is RecoveryDefaults)
+            {
+                Wrap(options, host);
+            }
+        });
     }
 
     private static void ConfigureClients(IServiceCollection services)
@@ -21,21 +30,32 @@ internal static class ConnectionRegistration
         var placeholder = new BacklogPolicy { QueueWhileDisconnected = true };
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<ConfigurationOptions>>(
             new ConfigureNamedOptions<ConfigurationOptions>(name: null, options => options.BacklogPolicy = placeholder)));
-        services.AddSingleton<IPostConfigureOptions<ConfigurationOptions>>(provider =>
-            new PostConfigureOptions<ConfigurationOptions>(name: null, options =>
-            {
-                if (options.BacklogPolicy == placeholder && placeholder.QueueWhileDisconnected)
-                {
-                    options.BacklogPolicy = null!;
-                }
+        PostConfigure(services, (options, host) =>
+        {
+            var isDefault = options.BacklogPolicy == placeholder && placeholder.QueueWhileDisconnected;
+            options.BacklogPolicy = isDefault ? null! : options.BacklogPolicy;
 
-                // Without an endpoint, reading Defaults would permanently select the wrong provider.
-                if (options.EndPoints.Count > 0 && ForwardingDefaults.Create() is { } defaults)
-                {
-                    defaults.Inner = options.Defaults is RecoveryDefaults shared ? shared.Inner : options.Defaults;
-                    defaults.Host = provider.GetRequiredService<ConnectionHost>();
-                    options.Defaults = defaults;
-                }
-            }));
+            // Without an endpoint, reading Defaults would permanently select the wrong provider.
+            if (options.EndPoints.Count > 0)
+            {
+                Wrap(options, host)?.HasExplicitBacklog = !isDefault;
+            }
+        });
+    }
+
+    private static void PostConfigure(IServiceCollection services, Action<ConfigurationOptions, ConnectionHost> action) =>
+        services.AddSingleton<IPostConfigureOptions<ConfigurationOptions>>(provider =>
+            new PostConfigureOptions<ConfigurationOptions, ConnectionHost>(null, provider.GetRequiredService<ConnectionHost>(), action));
+
+    private static RecoveryDefaults? Wrap(ConfigurationOptions options, ConnectionHost host)
+    {
+        if (options.Defaults is not RecoveryDefaults { Host: not null } && ForwardingDefaults.Create() is { } defaults)
+        {
+            (defaults.Inner, defaults.Host) = (options.Defaults is RecoveryDefaults shared ? shared.Inner : options.Defaults, host);
+            options.Defaults = defaults;
+            options.BeforeSocketConnect += defaults.Subscribers.Add;
+        }
+
+        return options.Defaults as RecoveryDefaults;
     }
 }

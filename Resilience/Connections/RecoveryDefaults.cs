@@ -21,8 +21,8 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     /// <summary>Rejects new commands for a disconnected server. Commands that are already queued can still succeed.</summary>
     private static readonly BacklogPolicy RejectNew = new() { QueueWhileDisconnected = false, AbortPendingOnConnectionFailure = false };
 
-    /// <summary>When the caller last saw a failure. Unlike a thread-local value, it can't leak into the thread's next work item.</summary>
-    private readonly AsyncLocal<long> _failedAt = new();
+    /// <summary>When the current heartbeat last failed a command. It's null outside heartbeats.</summary>
+    private readonly AsyncLocal<long?> _failedAt = new();
 
     private ImmutableList<ConnectionMonitor> _monitors = [];
     private int _unroutedCommands, _retryChecks, _unresponsiveMonitors;
@@ -37,11 +37,23 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
 
     public int RetryChecks => Volatile.Read(ref _retryChecks);
 
-    // Aspire makes the same change, but only if it finds the plain provider, which this one hides.
-    public override bool AbortOnConnectFail => !EndpointProviders.IsPlain(Inner) && Inner.AbortOnConnectFail;
+    public SubscriberSockets Subscribers { get; } = new();
 
-    public override TimeSpan HeartbeatInterval =>
-        Inner.HeartbeatInterval == base.HeartbeatInterval ? RecoveryState.Tick : Inner.HeartbeatInterval;
+    /// <summary>Gets or sets whether the backlog policy is known to be explicit, in which case unrouted commands aren't counted.</summary>
+    public bool HasExplicitBacklog { get; set; }
+
+    // Aspire makes the same change for its clients, but only if it finds the plain provider, which this one hides.
+    public override bool AbortOnConnectFail => (Host is null || !EndpointProviders.IsPlain(Inner)) && Inner.AbortOnConnectFail;
+
+    public override TimeSpan HeartbeatInterval
+    {
+        get
+        {
+            // The client reads this property just before it creates its heartbeat timer, which captures the execution context.
+            _failedAt.Value = 0;
+            return Inner.HeartbeatInterval == base.HeartbeatInterval ? RecoveryState.Tick : Inner.HeartbeatInterval;
+        }
+    }
 
     public override TimeSpan? ConnectTimeout => Inner.ConnectTimeout ?? TopologyRefresh.Timeout;
 
@@ -51,6 +63,12 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     {
         get
         {
+            // A failed connection attempt also creates an exception, but then reads this property instead of checking for a dead socket.
+            if (_failedAt.Value > 0)
+            {
+                _failedAt.Value = 0;
+            }
+
             var monitors = _monitors;
             if (monitors.TrueForAll(monitor => monitor.IsConnected))
             {
@@ -69,7 +87,7 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     {
         get
         {
-            if (_unresponsiveMonitors > 0)
+            if (_unresponsiveMonitors > 0 && _failedAt.Value is not null)
             {
                 _failedAt.Value = Stopwatch.GetTimestamp();
             }
@@ -82,7 +100,7 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     {
         get
         {
-            if (_unresponsiveMonitors == 0 || Stopwatch.GetElapsedTime(_failedAt.Value) > CheckWindow)
+            if (_unresponsiveMonitors == 0 || _failedAt.Value is not { } failedAt || Stopwatch.GetElapsedTime(failedAt) > CheckWindow)
             {
                 return Inner.SyncTimeout;
             }

@@ -23,12 +23,24 @@ public sealed class DefaultsTests
             Assert.IsType<RecoveryDefaults>(options.Defaults, exactMatch: false);
             Assert.Equal(original.GetDefaultSsl(options.EndPoints), options.Ssl);
             Assert.Equal(original.GetSslHostFromEndpoints(options.EndPoints), options.Defaults.GetSslHostFromEndpoints(options.EndPoints));
-            Assert.False(options.AbortOnConnectFail);
+            Assert.True(original.AbortOnConnectFail || !options.AbortOnConnectFail);
             Assert.All(
                 typeof(DefaultOptionsProvider).GetProperties()
                     .Where(property => property.Name is not ("HeartbeatInterval" or "ReconnectRetryPolicy" or "AbortOnConnectFail")),
                 property => Assert.Equal(property.GetValue(original), property.GetValue(options.Defaults)));
         }
+    }
+
+    [Fact]
+    public void Only_Aspire_clients_tolerate_a_failed_first_connection()
+    {
+        var builder = ClientApp.CreateBuilder("localhost");
+        builder.AddRedisClient("redis");
+        using var early = builder.Services.BuildServiceProvider();
+
+        Assert.False(early.GetRequiredService<IOptions<ConfigurationOptions>>().Value.AbortOnConnectFail);
+        Assert.False(Resolve("localhost").AbortOnConnectFail);
+        Assert.True(ConfigurationOptions.Parse("localhost").AbortOnConnectFail);
     }
 
     [Fact]

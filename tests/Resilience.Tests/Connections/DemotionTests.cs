@@ -48,6 +48,21 @@ public sealed class DemotionTests
         async Task AppendAsync(int number) => await app.Database.ListRightPushAsync("list", number);
     }
 
+    [Fact]
+    public async Task A_reader_stays_connected_to_a_demoted_server()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        await using var next = await RedisProcess.StartAsync("repl-diskless-sync-delay 60");
+        await using var app = await ClientApp.ConnectAsync(server.Endpoint.ToString());
+        await ClientApp.SendAsync(server, $"REPLICAOF 127.0.0.1 {next.Endpoint.Port}");
+        await app.Client.ConfigureAsync();
+        var operations = app.Client.OperationCount;
+
+        await Eventually.Is(() => app.Client.OperationCount > operations + 6);
+
+        Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
+    }
+
     private static async Task FollowAsync(ClientKind kind, bool startsDemoted, params string[] config)
     {
         await using var next = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
@@ -64,6 +79,12 @@ public sealed class DemotionTests
         link.Target = next.Endpoint;
 
         await writing;
+        if (kind != ClientKind.BeforeBuild)
+        {
+            // Replication would otherwise deliver messages to a subscription that hasn't moved.
+            await ClientApp.SendAsync(server, "REPLICAOF NO ONE");
+        }
+
         await receives();
     }
 }
