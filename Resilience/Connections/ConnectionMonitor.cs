@@ -29,6 +29,7 @@ internal sealed class ConnectionMonitor
     private readonly List<string> _faults = [];
     private Dictionary<EndPoint, long> _sockets = [];
     private EndPoint? _primary, _abandoned;
+    private Task<bool>? _stallCheck;
     private long _noAttemptAt;
     private int _unroutedCommands, _retryChecks;
     private bool _isSentinel, _isUnresponsive, _mayFailFast, _isWriter;
@@ -67,6 +68,11 @@ internal sealed class ConnectionMonitor
     public bool? FailsFast => _isSentinel ? null : _state.FailsFast && _mayFailFast;
 
     public bool IsConnected => _multiplexer.TryGetTarget(out var multiplexer) && multiplexer.IsConnected;
+
+    /// <summary>Gets <see cref="Probes.OverdueBy"/> if there's only one server, and zero otherwise.</summary>
+    public TimeSpan OverdueBy { get; private set; }
+
+    public bool IsServerStalled => _stallCheck is { IsCompleted: false } or { IsCompletedSuccessfully: true, Result: true };
 
     private ConnectionHost? Host => _defaults.Host ?? ConnectionHost.Latest;
 
@@ -153,6 +159,12 @@ internal sealed class ConnectionMonitor
 
         _mayFailFast |= multiplexer.IsConnected;
         SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
+        OverdueBy = servers is [{ IsConnected: true }] && _probes is not null ? _probes.OverdueBy : TimeSpan.Zero;
+
+        // With several servers, another one takes over from a stalled primary, so there's no reason to wait.
+        _stallCheck = _isUnresponsive && servers is [{ IsConnected: true } only]
+            ? _stallCheck ?? StallCheck.IsStalledAsync(only.EndPoint)
+            : null;
         _primary = Array.Find(servers, IsPrimary)?.EndPoint ?? _primary;
         var layout = servers.Where(server => server.IsConnected).Select(server => server.ClusterConfiguration).FirstOrDefault();
         var lacksPrimary = servers.Count(IsPrimary) < (layout?.Nodes.Count(node => node is { IsReplica: false, Slots.Count: > 0 }) ?? 1);

@@ -22,6 +22,11 @@ internal sealed class Probes(TimeSpan commandTimeout)
     /// <summary>Gets whether a connected server hasn't yet replied to a probe from an earlier tick.</summary>
     public bool IsAnyServerSlow => _pending.Exists(probe => !probe.IsSubscriber && probe.SentAt < _ticks);
 
+    /// <summary>Gets how long ago the client should have timed out the oldest probe of a server.</summary>
+    public TimeSpan OverdueBy => _pending.Find(probe => !probe.IsSubscriber) is { Reply: not null } oldest
+        ? ((_ticks - oldest.SentAt) * RecoveryState.Tick) - commandTimeout
+        : TimeSpan.Zero;
+
     /// <summary>Sends the probes that are due, and returns whether an earlier one has used half of its timeout.</summary>
     public bool Advance(ConnectionMultiplexer multiplexer, IServer[] servers)
     {

@@ -15,6 +15,9 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     /// <summary>The number of timeouts without a received byte after which the client closes a connection.</summary>
     public const int DeadSocketTimeouts = 4;
 
+    /// <summary>How much longer a stalled server can be silent. It's limited, because commands fail fast only after that.</summary>
+    private const int StallFactor = 2;
+
     /// <summary>The longest expected time between a command's timeout and the client's dead-socket check.</summary>
     private static readonly TimeSpan CheckWindow = TimeSpan.FromMilliseconds(50);
 
@@ -100,13 +103,27 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     {
         get
         {
-            if (_unresponsiveMonitors == 0 || _failedAt.Value is not { } failedAt || Stopwatch.GetElapsedTime(failedAt) > CheckWindow)
+            if (_unresponsiveMonitors == 0 || _failedAt.Value is not { } failedAt)
+            {
+                return Inner.SyncTimeout;
+            }
+
+            // Version 3 times out nothing behind an unanswered SELECT, because later transactions keep renewing its timestamp. Expiring
+            // every command ends that, but is safe only if no other server or multiplexer shares these defaults.
+            var silence = ConnectionHost.GetSilenceTimeout(Host);
+            if (_monitors is [var only] && only.OverdueBy > silence)
+            {
+                return TimeSpan.FromMilliseconds(1);
+            }
+
+            if (Stopwatch.GetElapsedTime(failedAt) > CheckWindow)
             {
                 return Inner.SyncTimeout;
             }
 
             _failedAt.Value = 0;
-            return new(Math.Min(Inner.SyncTimeout.Ticks, ConnectionHost.GetSilenceTimeout(Host).Ticks / DeadSocketTimeouts));
+            silence *= _monitors.Exists(monitor => monitor.IsServerStalled) ? StallFactor : 1;
+            return new(Math.Min(Inner.SyncTimeout.Ticks, silence.Ticks / DeadSocketTimeouts));
         }
     }
 
@@ -130,15 +147,27 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
 
     public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
     {
-        var monitor = new ConnectionMonitor(this, multiplexer);
+        try
+        {
+            Start(new(this, multiplexer));
+        }
+        catch (Exception exception)
+        {
+            log($"Connection recovery is off for this multiplexer because of {exception.GetType().Name}.");
+        }
+
+        return Inner.AfterConnectAsync(multiplexer, log);
+    }
+
+    protected override string GetDefaultClientName() => Inner.ClientName;
+
+    private void Start(ConnectionMonitor monitor)
+    {
         ImmutableInterlocked.Update(ref _monitors, monitors => monitors.Add(monitor));
         Background.Run(async () =>
         {
             await monitor.RunAsync().ConfigureAwait(false);
             ImmutableInterlocked.Update(ref _monitors, monitors => monitors.Remove(monitor));
         });
-        return Inner.AfterConnectAsync(multiplexer, log);
     }
-
-    protected override string GetDefaultClientName() => Inner.ClientName;
 }

@@ -32,6 +32,20 @@ public sealed class OutageTests
     }
 
     [Fact]
+    public async Task A_library_can_subscribe_before_its_first_connection()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint) { Rejects = true };
+        await using var app = await ClientApp.ConnectAsync(
+            $"{link.Address},abortConnect=false,connectRetry=1,connectTimeout=1000", ClientKind.BeforeBuild);
+
+        var subscribing = app.SubscribeAsync();
+        link.Rejects = false;
+
+        await (await subscribing)();
+    }
+
+    [Fact]
     public async Task Connections_that_are_accepted_but_never_answered_fail_fast()
     {
         await using var server = await RedisProcess.StartAsync();
@@ -39,6 +53,7 @@ public sealed class OutageTests
         await using var app = await ClientApp.ConnectAsync(link.Address);
 
         link.Silence(newConnections: true);
+        await app.LogsAsync("unresponsive");
         await app.FailsFastAsync();
         link.Silence();
 

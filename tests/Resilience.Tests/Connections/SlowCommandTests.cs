@@ -28,6 +28,18 @@ public sealed class SlowCommandTests
         Assert.Equal(id, (long)await app.Database.ExecuteAsync("CLIENT", "ID"));
     }
 
+    [Fact]
+    public async Task A_server_that_stalls_for_longer_than_the_timeout_keeps_its_connection()
+    {
+        await using var server = await RedisProcess.StartAsync("enable-debug-command yes");
+        await using var app = await ClientApp.ConnectAsync($"{server.Endpoint},allowAdmin=true");
+
+        await Task.WhenAny(app.Database.ExecuteAsync("DEBUG", "SLEEP", 6.5));
+        await app.WritesAsync();
+
+        Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
+    }
+
     // To the client, a blocking command looks the same as a long script, but it uses no CPU.
     private static async Task BlockAsync(string settings, int seconds, bool synchronous = false)
     {

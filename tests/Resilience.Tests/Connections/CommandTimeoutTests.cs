@@ -3,7 +3,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
-public sealed class SynchronousCallerTests
+public sealed class CommandTimeoutTests
 {
     [Fact]
     public async Task A_failure_does_not_shorten_the_timeout_of_the_next_command()
@@ -20,14 +20,22 @@ public sealed class SynchronousCallerTests
     }
 
     [Fact]
-    public async Task Silence_is_detected_while_conditional_transactions_hold_the_connection()
+    public async Task Silence_is_detected_while_transactions_keep_arriving()
     {
         await using var server = await RedisProcess.StartAsync();
         using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await SendAsync();
+
         link.Silence();
 
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Eventually.Is(
-            () => Task.Run(() => !app.Database.LockExtend("lock", "token", TimeSpan.FromMinutes(1))), TimeSpan.FromSeconds(40))));
+        await Eventually.Is(() => SendAsync().WaitAsync(TimeSpan.FromMilliseconds(500)), TimeSpan.FromSeconds(30));
+
+        Task<bool> SendAsync()
+        {
+            var transaction = app.Database.CreateTransaction();
+            _ = transaction.StringIncrementAsync("count");
+            return transaction.ExecuteAsync();
+        }
     }
 }
