@@ -183,7 +183,8 @@ internal sealed class ConnectionMonitor
             }
         }
 
-        if (servers.Length > 1 && !_isSentinel)
+        // A refresh sends PING, and the client closes a connection on which that PING is denied.
+        if (servers.Length > 1 && !_isSentinel && _probes is not { IsDeniedByServer: true })
         {
             _refresh.Advance(multiplexer, lostPrimary, _state.ShouldSearch, canHurry: _probes is { IsAnyServerSlow: false });
         }

@@ -19,6 +19,8 @@ internal sealed class Probes(TimeSpan commandTimeout)
     private long _ticks;
     private volatile bool _pingDenied, _echoDenied, _subscriberDenied;
 
+    public bool IsDeniedByServer { get; private set; }
+
     /// <summary>Gets whether a connected server hasn't yet replied to a probe from an earlier tick.</summary>
     public bool IsAnyServerSlow => _pending.Exists(probe => !probe.IsSubscriber && probe.SentAt < _ticks);
 
@@ -84,6 +86,7 @@ internal sealed class Probes(TimeSpan commandTimeout)
                 if (exception is RedisCommandException or NotSupportedException
                     || (exception is RedisServerException && exception.Message.Split(' ') is ["NOPERM", ..] or ["ERR", "unknown", ..]))
                 {
+                    IsDeniedByServer |= exception is RedisServerException && !isSubscriber;
                     onDenied();
                 }
             }

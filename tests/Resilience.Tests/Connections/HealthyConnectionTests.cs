@@ -12,7 +12,7 @@ public sealed class HealthyConnectionTests
         StayAsync("proxy=Twemproxy"),
         StayAsync("proxy=Envoyproxy"),
         StayAsync("", "maxmemory 1"),
-        StayAsync("user=app,password=p", "user app on >p ~* resetchannels +@all -ping -quit -info"),
+        StayAsync("user=app,password=p", "user app on >p ~* resetchannels +@all -quit -info"),
         StayAsync("", isReplica: true),
         StayAsync("$INFO=", isReplica: true));
 
@@ -63,6 +63,9 @@ public sealed class HealthyConnectionTests
         using var link = new Link(server.Endpoint);
         await using var app = await ClientApp.ConnectAsync($"{link.Address},{settings}");
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+
+        // The client itself sometimes needs PING while it connects.
+        await ClientApp.SendAsync(server, "ACL SETUSER app -ping");
 
         for (var count = 0; count < 40 && await timer.WaitForNextTickAsync(); count++)
         {
