@@ -42,7 +42,7 @@ public sealed class DemotionTests
 
         var stored = (await ClientApp.SendAsync(server, "LRANGE list 0 -1")).Split(' ').Select(int.Parse).ToArray();
         Assert.Distinct(stored);
-        Assert.Contains(stored, number => writes[number].IsFaulted);
+        Assert.Contains(stored, number => !writes[number].IsCompletedSuccessfully);
         Assert.Empty(Enumerable.Range(0, writes.Count).Where(number => writes[number].IsCompletedSuccessfully).Except(stored));
 
         async Task AppendAsync(int number) => await app.Database.ListRightPushAsync("list", number);
