@@ -57,6 +57,10 @@ internal sealed class Baseline
     /// <summary>Gets the error codes and logged errors that appeared without a fault.</summary>
     public IReadOnlySet<string> Errors { get; }
 
+    /// <summary>Gets a value indicating whether a request isn't judged, although its latest known result isn't a failure.</summary>
+    public bool MayBeWarmingUp => FailingRequests.Keys
+        .Any(label => First.GetRequests(label).LastOrDefault(result => result.Status is not null) is null or { IsSuccess: true });
+
     public bool IsRunning => !First.Samples[^1].IsDown;
 
     public bool IsHealthy => !First.Samples.Any(sample => sample.IsUnhealthy);
@@ -88,12 +92,14 @@ internal sealed class Baseline
         Work.GetValueOrDefault(signal) is null or { IsRegular: true, Gap: <= MaxFrequentGap } 
         && GetSeries(signal, period).Sightings.Length == 0);
 
-    private static bool IsInEachPart(IEnumerable<double> times, Period run) =>
-        times.Select(time => Math.Min((int)((time - run.Start) * Parts / run.Duration), Parts - 1)).Distinct().Count() == Parts;
+    private static int CountParts(IEnumerable<double> times, Period run) =>
+        times.Select(time => Math.Min((int)((time - run.Start) * Parts / run.Duration), Parts - 1)).Distinct().Count();
 
+    /// <summary>Determines whether a request succeeds in each part in which it was sent. A late timer can leave a part empty.</summary>
     private static bool Succeeds(string label, Period run) => run.GetRequests(label) is var results
         && Array.Exists(results, result => result.IsSuccess)
-        && IsInEachPart(results.Where(result => result.IsSuccess || result.Status is null).Select(result => result.Start), run);
+        && CountParts(results.Where(result => result.IsSuccess || result.Status is null).Select(result => result.Start), run)
+            == CountParts(results.Select(result => result.Start), run);
 
     /// <summary>Determines whether sightings are too far apart to appear in each part, but may continue at the same pace.</summary>
     private static bool IsPeriodic(Series series) => series.LongestGap >= (series.Duration / (Parts + 1)) - (AppSample.Interval / 2)
@@ -109,7 +115,7 @@ internal sealed class Baseline
 
         // Health checks and keepalives are less frequent, and can pause while there is other traffic.
         SignalKind.Heartbeat => WorkBaseline.IsContinuous(series),
-        _ => IsInEachPart(series.Sightings.Select(time => time - (AppSample.Interval / 2)), First) || IsPeriodic(series),
+        _ => CountParts(series.Sightings.Select(time => time - (AppSample.Interval / 2)), First) == Parts || IsPeriodic(series),
     };
 
     /// <summary>Determines whether a read only seemed periodic, because it happened twice and then never in a control run.</summary>

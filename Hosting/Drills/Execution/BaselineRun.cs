@@ -41,7 +41,7 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
     /// <summary>Shows what the requests cover, and records a baseline that replaces any earlier one.</summary>
     private async Task RecordAsync(CoverageFacts facts, CancellationToken cancellationToken)
     {
-        judge.Timeline.Phases.RemoveAll(phase => phase.Kind == PhaseKind.Baseline);
+        DiscardBaseline();
         UpdateApps();
         var idle = session.Apps.Where(app => app.UsesRedis && (facts.HasDiscovered || facts.Requests.Count > 0)
             && !app.Timeline.Signals.Exists(signal => signal.IsWork || signal.Kind == SignalKind.Subscription)
@@ -50,7 +50,20 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
             "Coverage:", [.. facts.Describe(), .. Disclose(facts), .. idle.Select(app => $"{app.Name} has been idle so far.")]);
 
         await _startup.FinishAsync(facts.HasDiscovered, cancellationToken).ConfigureAwait(false);
-        progress.Begin("Recording the baseline.");
+        await RecordPhaseAsync("Recording the baseline.", cancellationToken).ConfigureAwait(false);
+        if (judge.Timeline.Apps.Any(app => judge.GetBaseline(app).MayBeWarmingUp))
+        {
+            DiscardBaseline();
+            await RecordPhaseAsync("Recording the baseline again, because a request may have been warming up.", cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private void DiscardBaseline() => judge.Timeline.Phases.RemoveAll(phase => phase.Kind == PhaseKind.Baseline);
+
+    private async Task RecordPhaseAsync(string step, CancellationToken cancellationToken)
+    {
+        progress.Begin(step);
         await session.RecordAsync(judge.Timeline, PhaseKind.Baseline, options.Baseline.TotalSeconds, cancellationToken)
             .ConfigureAwait(false);
         UpdateApps();

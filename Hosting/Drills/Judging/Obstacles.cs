@@ -42,7 +42,7 @@ internal static class Obstacles
     }
 
     /// <summary>Returns any other reason that an app's recovery isn't a pass, or null if there is none.</summary>
-    public static string? FindForPass(Trial trial)
+    public static string? FindForPass(Judge judge, Trial trial)
     {
         var (app, baseline) = (trial.App, trial.Baseline);
         return trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
@@ -50,6 +50,8 @@ internal static class Obstacles
                 ? "It had exited just before the fault. Check its console log."
             : baseline.Requests.FirstOrDefault(one => one.Value.BadShare > MaxBadShare).Key is { } unreliable
                 ? $"{unreliable} fails too often without a fault to show a recovery."
+            : baseline.FailingRequests.Count > 0 && judge.Timeline.Apps.All(one => judge.GetBaseline(one).Requests.Count == 0)
+                ? "None of the drill's requests succeeds regularly without a fault, so they can't show a recovery."
             : null;
     }
 

@@ -177,7 +177,7 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
     /// <summary>Returns the reasons that a trial has no verdict. A later try settles a doubt that may be chance.</summary>
     private string[] GetDoubts(Assessment assessment, string? obstacle, bool isLast) =>
         obstacle is not null ? [obstacle, .. GetEvidence(assessment, assessment.Failures)]
-        : assessment.HasRecovered ? ((Obstacles.FindForPass(assessment.Trial) ?? FindGap(assessment)) is { } reason ? [reason] : [])
+        : assessment.HasRecovered ? ((Obstacles.FindForPass(judge, assessment.Trial) ?? FindGap(assessment)) is { } why ? [why] : [])
         : !assessment.IsUndecided || (!isLast && MayBeChance(assessment)) ? []
         : assessment.Doubts.Count == 0 ? ["It kept alternating between working and failing."]
         : ["It neither recovered nor clearly failed:", .. GetEvidence(assessment, assessment.Doubts)];

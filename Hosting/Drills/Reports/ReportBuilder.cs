@@ -36,7 +36,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             Name = name,
             Outcome = outcome,
             Summary = summary + (affected == 0 ? null : $" Users were affected in {Units.Count(affected, "scenario")}.")
-                + (options.IsStandalone && abortReason is null ? DescribeGaps(results) : null)
+                + (abortReason is null ? DescribeGaps(results) : null)
                 + (options.Omissions.Count > 0 && abortReason is null ? $" Left out: {string.Join(", ", options.Omissions)}." : null),
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
@@ -53,11 +53,15 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
 
     /// <summary>Returns sentences that qualify a verdict, each with a leading space.</summary>
     private string DescribeGaps(DrillResult[] results) =>
-        (results.Count(one => one.IsUncovered) is > 0 and var count ? $" Not covered: {count} of {results.Length} results." : null)
+        (options.IsStandalone && results.Count(one => one.IsUncovered) is > 0 and var count
+            ? $" Not covered: {count} of {results.Length} results."
+            : null)
         + (Apps.Where(_ => judge.HasBaseline).Sum(app => judge.GetBaseline(app).FailingRequests.Count) is > 0 and var failing
             ? $" Not judged: {Units.Count(failing, "request")} that failed without a fault."
             : null)
-        + (Apps.All(app => app.Requests.Count == 0) ? " It sent no requests, so the impact on users is unknown." : null);
+        + (options.IsStandalone && Apps.All(app => app.Requests.Count == 0)
+            ? " It sent no requests, so the impact on users is unknown."
+            : null);
 
     /// <summary>Combines the advice for apps in different languages that have the same cause.</summary>
     private static DrillCause Merge(string id, IEnumerable<DrillCause> causes) => new(

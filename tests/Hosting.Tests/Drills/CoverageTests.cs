@@ -32,6 +32,36 @@ public sealed class CoverageTests
         Assert.Equal(DrillOutcome.Failed, Create(Reader).Trial(DrillScenario.FullMemory, _ => failing).Report.Outcome);
     }
 
+    [Fact]
+    public void A_request_is_judged_even_if_the_drill_sent_none_in_part_of_the_baseline()
+    {
+        var drill = new SimulatedDrill();
+        drill.Judge.Timeline.Apps[0].Requests["GET /"].RemoveAll(result => result.Start < 4);
+
+        Assert.Equal(DrillOutcome.Failed, drill.Trial(_ => new() { Status = "500" }).Report.Outcome);
+    }
+
+    [Fact]
+    public void A_drill_does_not_pass_if_none_of_its_requests_is_judged()
+    {
+        var report = new SimulatedDrill(_ => new() { Status = "500" }).Trial(_ => new() { Status = "500" }).Report;
+
+        Assert.Equal(DrillOutcome.Inconclusive, report.Outcome);
+        Message.Names($"{report}", "Not judged: 1 request", "None of the drill's requests");
+    }
+
+    [Theory]
+    [InlineData(6, "503", 0.01, true)]
+    [InlineData(12, "200", 20, true)]
+    [InlineData(12, "503", 0.01, false)]
+    [InlineData(0, "200", 0.01, false)]
+    public void Only_a_request_that_may_be_warming_up_needs_another_baseline(int until, string status, double latency, bool expected)
+    {
+        var judge = new SimulatedDrill(time => time <= until ? new() { Status = status, Latency = latency } : new()).Judge;
+
+        Assert.Equal(expected, judge.GetBaseline(judge.Timeline.Apps[0]).MayBeWarmingUp);
+    }
+
     [Theory]
     [InlineData("/login", true)]
     [InlineData("/notes", false)]
