@@ -45,11 +45,15 @@ internal sealed class AppRun
         var cache = builder.AddRedis(RedisName).WithFaultInjection();
 
         // Aspire evaluates the arguments again at each start, so a restart applies the current fix.
-        builder.AddExecutable(Name, App.IsNode ? "node" : "dotnet", _suite)
+        var app = builder.AddExecutable(Name, App.IsNode ? "node" : "dotnet", _suite)
             .WithArgs(context => GetArguments().ForEach(context.Args.Add))
             .WithHttpEndpoint(env: "PORT")
             .WithReference(cache, connectionName: "cache")
             .WithExplicitStart();
+        if (App.HasHealthCheck)
+        {
+            app.WithHttpHealthCheck("/health");
+        }
     }
 
     public async Task RunAsync(TestApplication application, CancellationToken cancellationToken)
@@ -89,7 +93,7 @@ internal sealed class AppRun
             : (_applied?.Upgrade ?? App.OlderVersion) is { } version ? $"Apps/Older/bin/{version}/DrillApps.dll"
             : "Apps/Current/bin/Release/net10.0/DrillApps.dll",
         $"--app={App.Sample}",
-        $"--fix={_applied?.Name ?? "none"}",
+        $"--fix={_applied?.Name ?? App.Setup ?? "none"}",
     ];
 
     private async Task ExecuteAsync(TestApplication application, string command, IEnumerable<string> states)
@@ -110,8 +114,8 @@ internal sealed class AppRun
                 Array.ForEach(App.Paths, path => options.AddRequest(Name, path));
             },
             cancellationToken);
-        var results = report.Results.Select(result => $"  {result.Scenario}: {ScorecardPage.Describe(result)} {result.Cause}".TrimEnd());
-        var heading = $"{Name} ({_applied?.Name ?? "default settings"}), {report.Seconds} s: {report.Path}";
+        var results = report.Results.Select(one => $"  {one.Scenario}: {ScorecardPage.Describe(App, one)} {one.Cause}".TrimEnd());
+        var heading = $"{Name} ({_applied?.Name ?? App.Setup ?? "default settings"}), {report.Seconds} s: {report.Path}";
         Console.WriteLine(string.Join('\n', results.Prepend(heading)));
 
         // The results of a drill that ended early say nothing about the app.

@@ -13,10 +13,18 @@ internal sealed record App(string Name, string Title, params Fix[] Fixes)
 
     public bool IsNode { get; init; }
 
+    public bool HasHealthCheck { get; init; }
+
     /// <summary>Gets the older version of StackExchange.Redis that the app uses, or null for the current one.</summary>
     public string? OlderVersion { get; init; }
 
     public string[] Paths { get; init; } = ["/"];
+
+    /// <summary>Gets the value of the app's <c>--fix</c> argument in every scenario, or null for the default settings.</summary>
+    public string? Setup { get; init; }
+
+    /// <summary>Gets a value indicating whether the app is drilled both without and with the resilience package.</summary>
+    public bool IsCompared => !IsNode && OlderVersion is null or "2.13.23" && !Sample.StartsWith("redislib", StringComparison.Ordinal);
 }
 
 /// <summary>Describes a change that makes an app pass a scenario.</summary>
@@ -55,14 +63,16 @@ internal static class Catalog
     public static IReadOnlyList<DrillScenario> Scenarios { get; } =
         [.. All.Where(scenario => scenario.Name is not ("node-replacement" or "primary-crash"))];
 
-    public static IReadOnlyList<App> Apps { get; } =
+    public static IReadOnlyList<App> Apps { get; } = [.. Libraries.SelectMany(GetRows)];
+
+    private static App[] Libraries =>
     [
         new("stack-exchange", $"{Client} 3.4.35", Quit, Background, new(SilentConnections, "keep-alive", Cause: null))
         {
             Paths = ["/", "/script"],
         },
         new("consumer-group", $"{Client} 3.4.35, consumer group", Quit, Background, new(EmptyRestart, "create-group", "missing-group")),
-        new("output-cache", "Aspire client 13.6.5, output caching 10.0.15", Quit),
+        new("output-cache", "Aspire client 13.6.5, output caching 10.0.15", Quit) { HasHealthCheck = true },
         new("distributed-cache", "IDistributedCache 10.0.15", Quit),
         new("hybrid-cache", "HybridCache 10.11.1", Quit),
         new("fusion-cache", "FusionCache 2.9.0", Quit, Wait with { Cause = $"gives-up-at-startup/{Client}" }),
@@ -94,6 +104,22 @@ internal static class Catalog
             OlderVersion = "2.7.27",
         },
     ];
+
+    private static IEnumerable<App> GetRows(App app)
+    {
+        App With(string setup) => app with { Name = $"{app.Name}-{setup}", Title = $"{app.Title} **+ {setup}**", Setup = setup, Fixes = [] };
+
+        yield return app;
+        if (app.Name is "stack-exchange" or "output-cache" or "distributed-cache")
+        {
+            yield return With("breaker");
+        }
+
+        if (app.IsCompared)
+        {
+            yield return With("resilience");
+        }
+    }
 
     private static App Older(string version, params Fix[] fixes) =>
         new($"stack-exchange-{version.Replace('.', '-')}", $"{Client} {version}", [Background, .. fixes])

@@ -10,7 +10,7 @@ var stagger = TimeSpan.FromSeconds(6);
 switch (args)
 {
     case [_, "--list"]:
-        Console.WriteLine(string.Join('\n', Catalog.Apps.Select(app => $"{app.Name,-24}{app.Title}")));
+        Console.WriteLine(string.Join('\n', Catalog.Apps.Select(app => $"{app.Name,-36}{app.Title}")));
         return 0;
     case [_, "--older-versions"]:
         var upgrades = Catalog.Apps.SelectMany(app => app.Fixes.Select(fix => fix.Upgrade).Prepend(app.OlderVersion));

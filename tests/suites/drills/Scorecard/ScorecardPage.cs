@@ -6,11 +6,25 @@ internal sealed class ScorecardPage(string path)
     private const string ResultsSection = "## Results";
     private const string FixesSection = "## Fixes";
     private const string NotRun = "Not run";
+    private const int SlowMilliseconds = 1000;
 
     private readonly List<string> _lines = [.. File.ReadAllLines(path)];
 
-    /// <summary>Returns the text of a result's cell.</summary>
-    public static string Describe(DrillResult result) => result.Outcome switch
+    /// <summary>Returns the text of a result's cell, with the numbers of failed and slow requests if the app is compared.</summary>
+    public static string Describe(App app, DrillResult result)
+    {
+        if (!app.IsCompared || result is not { Outcome: DrillOutcome.Passed, Impact: { } impact })
+        {
+            return Describe(result);
+        }
+
+        var failed = impact.Requests.Sum(request => request.Failed);
+        var slow = impact.Requests.SelectMany(request => request.Points)
+            .Count(point => point is { Seconds: >= 0, IsFailed: false, Milliseconds: > SlowMilliseconds });
+        return failed + slow == 0 ? Describe(result) : $"{Describe(result)} ({failed}/{slow})";
+    }
+
+    private static string Describe(DrillResult result) => result.Outcome switch
     {
         DrillOutcome.Passed => result.Seconds is { } seconds ? $"{seconds} s" : "Passes",
         DrillOutcome.Failed => "**Fails**",
@@ -33,7 +47,7 @@ internal sealed class ScorecardPage(string path)
     public void Record(IReadOnlyDictionary<App, Results> results)
     {
         string Format(App app, DrillScenario scenario) =>
-            results.TryGetValue(app, out var own) ? Describe(own.Defaults[scenario.Name]) : GetCell(app, scenario);
+            results.TryGetValue(app, out var own) ? Describe(app, own.Defaults[scenario.Name]) : GetCell(app, scenario);
 
         // Replace the header after the rows, because GetCell finds a column by its old position.
         Replace(ResultsSection, app => [FormatRow([app.Title, .. Catalog.Scenarios.Select(scenario => Format(app, scenario))])]);
@@ -53,7 +67,7 @@ internal sealed class ScorecardPage(string path)
     private static IEnumerable<string> FormatFixes(App app, Results results) =>
         from scenario in Catalog.Scenarios
         let fix = Array.Find(app.Fixes, one => one.Scenario == scenario)
-        where fix is not null || results.Defaults[scenario.Name].Cause is not null
+        where fix is not null || (app.Setup is null && results.Defaults[scenario.Name].Cause is not null)
         select fix is null
             ? FormatRow(app.Title, $"`{scenario}`", "None is known.", string.Empty)
             : FormatRow(app.Title, $"`{scenario}`", FormatLink(fix), Describe(results.Fixed[fix.Key]));

@@ -14,7 +14,7 @@ internal sealed class OutputCacheApp : SampleApp
 {
     protected override void AddServices(WebApplicationBuilder builder)
     {
-        builder.AddRedisClient(ConnectionName);
+        builder.AddRedisClient(ConnectionName, configureOptions: Configure);
         builder.Services.AddOutputCache().AddStackExchangeRedisOutputCache(_ => { });
         builder.Services.AddOptions<RedisOutputCacheOptions>().Configure<IServiceProvider>((options, services) =>
             options.ConnectionMultiplexerFactory = () => Task.FromResult(services.GetRequiredService<IConnectionMultiplexer>()));
@@ -28,6 +28,7 @@ internal sealed class OutputCacheApp : SampleApp
         }
 
         app.UseOutputCache();
+        app.MapHealthChecks("/health");
         app.MapGet("/", Next).CacheOutput(policy => policy.Expire(TimeSpan.FromSeconds(2)).Tag("pages"));
     }
 }
@@ -39,11 +40,15 @@ internal class DistributedCacheApp : SampleApp
     {
         options.Configuration = ConnectionString;
         options.ConnectionMultiplexerFactory = GetMultiplexerFactory();
+        if (HasFix("breaker"))
+        {
+            Configure(options.ConfigurationOptions = ConfigurationOptions.Parse(ConnectionString));
+        }
     });
 
     protected override void Map(WebApplication app) => app.MapGet("/", async (IDistributedCache cache) =>
     {
-        var key = Guid.NewGuid().ToString();
+        var key = $"{CachePrefix}{Guid.NewGuid()}";
         await cache.SetStringAsync(key, "ok", new DistributedCacheEntryOptions { SlidingExpiration = Expiration });
         return await cache.GetStringAsync(key);
     });

@@ -7,8 +7,11 @@ namespace DrillApps;
 /// <summary>Runs an Orleans silo that keeps its membership table and a grain's state in Redis.</summary>
 internal sealed class OrleansApp : SampleApp
 {
+    /// <summary>Gets a port that differs between the app's two rows in the scorecard, because they can run at the same time.</summary>
+    private int SiloPort => EndpointOptions.DEFAULT_SILO_PORT + (HasFix("resilience") ? 1 : 0);
+
     protected override void AddServices(WebApplicationBuilder builder) => builder.UseOrleans(silo => silo
-        .ConfigureEndpoints(IPAddress.Loopback, EndpointOptions.DEFAULT_SILO_PORT, gatewayPort: 0)
+        .ConfigureEndpoints(IPAddress.Loopback, SiloPort, gatewayPort: 0)
         .UseRedisClustering(options =>
         {
             options.ConfigurationOptions = ConfigurationOptions.Parse(ConnectionString);

@@ -6,6 +6,7 @@ namespace DrillApps;
 internal abstract class SampleApp
 {
     protected const string ConnectionName = "cache";
+    protected const string CachePrefix = "item:";
 
     protected static readonly TimeSpan Expiration = TimeSpan.FromMinutes(5);
 
@@ -32,6 +33,13 @@ internal abstract class SampleApp
         {
             await RedisStartup.WaitForRedisAsync(ConnectionString);
         }
+
+#if RESILIENCE
+        if (HasFix("resilience"))
+        {
+            builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(CachePrefix));
+        }
+#endif
 
         AddServices(builder);
         var app = builder.Build();
@@ -66,9 +74,23 @@ internal abstract class SampleApp
 
     protected int Next() => Interlocked.Increment(ref _counter);
 
+    protected void Configure(ConfigurationOptions options)
+    {
+        if (HasFix("breaker"))
+        {
+#if BREAKER
+            options.CircuitBreaker = new StackExchange.Redis.Availability.CircuitBreaker.Builder { MinimumNumberOfFailures = 2 };
+#else
+            throw new ArgumentException("The circuit breaker requires StackExchange.Redis 3.", nameof(options));
+#endif
+        }
+    }
+
     protected IConnectionMultiplexer Connect()
     {
-        var redis = ConnectionMultiplexer.Connect(ConnectionString);
+        var options = ConfigurationOptions.Parse(ConnectionString);
+        Configure(options);
+        var redis = ConnectionMultiplexer.Connect(options);
         if (QuitsOnReadOnly)
         {
             _ = redis.QuitOnReadOnlyAsync();
