@@ -72,6 +72,7 @@ interface DrillReport {
   resources: DrillResource[];
   results: DrillResult[];
   causes: DrillCause[];
+  recommendations?: string[];
   coverage: string[];
   warnings: string[];
   path?: string;

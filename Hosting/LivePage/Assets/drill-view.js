@@ -167,7 +167,7 @@ const drawUndecided = results => [...Map.groupBy(results, one => `${one.resource
   .map(same => drawEntry(`${same[0].resource} (${same.map(result => result.scenario).join(', ')})`, same[0].evidence));
 
 /** @param {DrillReport} report */
-function drawDetails({ scenarios, resources, results, causes, coverage, warnings, path }) {
+function drawDetails({ scenarios, resources, results, causes, recommendations = [], coverage, warnings, path }) {
   const notes = [
     drawNotes('Coverage', coverage.map(line => html('li', {}, line))),
     drawNotes('Warnings', warnings.filter(line => !coverage.includes(line)).map(line => html('li', {}, line))),
@@ -175,6 +175,7 @@ function drawDetails({ scenarios, resources, results, causes, coverage, warnings
   const saved = path && html('p', { class: 'muted' }, 'Saved as ', html('code', {}, path));
   return hasNoResults(results) ? [notes, saved] : [
     causes.map(cause => drawCause(cause, results)),
+    drawNotes('To reduce the impact', recommendations.map(line => html('li', {}, line))),
     drawNotes('No verdict', drawUndecided(results.filter(one => one.outcome === 'inconclusive' && !one.isUncovered))),
     drawNotes('Not covered', drawUndecided(results.filter(one => one.isUncovered))),
     notes,
