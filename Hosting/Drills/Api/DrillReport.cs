@@ -61,6 +61,9 @@ public sealed record DrillReport
     /// <summary>Gets the causes that the <see cref="Results"/> refer to.</summary>
     public IReadOnlyList<DrillCause> Causes { get; internal init; } = [];
 
+    /// <summary>Gets advice on reducing an impact on users that isn't a finding.</summary>
+    public IReadOnlyList<string> Recommendations { get; internal init; } = [];
+
     /// <summary>Gets the observations that don't affect the verdict, such as keys that were lost.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 

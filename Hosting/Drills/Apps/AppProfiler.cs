@@ -21,7 +21,8 @@ internal static class AppProfiler
     {
         if (reported.Select(KnownClient.Find).FirstOrDefault(client => client is not null) is { } known)
         {
-            return new(known.Language, reported);
+            var hasPackage = resource is not null && ProjectPackages.Find(resource, ResilienceFix.Package) is not null;
+            return new(known.Language, reported) { Features = hasPackage ? AppFeatures.Resilience : AppFeatures.None };
         }
 
         var executable = resource?.Annotations.OfType<ExecutableAnnotation>().LastOrDefault();

@@ -164,6 +164,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
             Timeline.Profile = AppProfiler.Describe(resource, _profiledClients = Traffic.Clients);
         }
 
+        Timeline.Profile = Timeline.Profile with { Features = Timeline.Profile.Features | Traffic.Features };
         return new(now)
         {
             LoggedErrors = [.. _loggedErrors.Keys.Where(error => _loggedErrors.TryRemove(error, out _))],

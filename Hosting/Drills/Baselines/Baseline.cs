@@ -78,14 +78,14 @@ internal sealed class Baseline
 
     /// <summary>
     /// Returns the new signals that do the work of one that has ended. A restarted app can use keys with a new ID, and a client can choose
-    /// another command for the same write.
+    /// another command for the same write. A deletion isn't such a command, because a cache can delete keys that it failed to write.
     /// </summary>
     public IEnumerable<Signal> GetSubstitutes(Signal signal, Period period) =>
         signal.Pattern is null || period.GetSeries(signal).IdleTime < period.Duration / 2
             ? []
             : period.Signals.Where(other => other.Kind == signal.Kind && other.Database == signal.Database && other.Pattern is not null
                 && (other.Command == signal.Command || (other.Kind == SignalKind.Write && other.Pattern == signal.Pattern))
-                && !First.Has(other));
+                && other.IsDeletion == signal.IsDeletion && !First.Has(other));
 
     /// <summary>Returns the subscriptions and the frequent work that don't occur in a period.</summary>
     public IEnumerable<Signal> GetMissing(Period period) => Watched.Where(signal =>

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Files;
 
 namespace RedisTopologies.Hosting.Drills.Caches;
@@ -7,10 +8,6 @@ internal static class LocalCacheSwitch
 {
     private const string HooksVariable = "DOTNET_STARTUP_HOOKS";
     private const string HookFile = "RedisTopologies.Hosting.StartupHook.dll";
-    private const string AssetsFile = "project.assets.json";
-
-    /// <summary>The maximum size of a file that lists dependencies. A large project's assets file has a few megabytes.</summary>
-    private const int MaxFileBytes = 32 * 1024 * 1024;
 
     /// <summary>The libraries and their packages. FusionCache is first, because an app that has both can use it as a HybridCache.</summary>
     private static readonly (string Name, string Package)[] Libraries =
@@ -24,7 +21,7 @@ internal static class LocalCacheSwitch
     {
         // Aspire evaluates the annotations again for each start. It caches a result in the annotation, so projects can't share one.
         var hook = SaveHook();
-        var annotations = resources.Where(resource => FindProject(resource) is not null).Distinct().ToDictionary(
+        var annotations = resources.Where(resource => ProjectPackages.FindProject(resource) is not null).Distinct().ToDictionary(
             resource => resource,
             _ => new EnvironmentCallbackAnnotation((Dictionary<string, object> variables) => variables[HooksVariable] =
                 new HookList(variables.GetValueOrDefault(HooksVariable) ?? Environment.GetEnvironmentVariable(HooksVariable), hook)));
@@ -38,38 +35,9 @@ internal static class LocalCacheSwitch
 
     /// <summary>Returns "HybridCache" or "FusionCache" if a project depends on that library, even indirectly, and otherwise null.</summary>
     public static string? FindLibrary(IResource resource) =>
-        FindProject(resource) is { } project && GetDependencyFiles(project).Select(Read).FirstOrDefault(one => one is not null) is { } text
-            ? Array.Find(Libraries, library => text.Contains($"\"{library.Package}/", StringComparison.OrdinalIgnoreCase)
-                || text.Contains($"Include=\"{library.Package}", StringComparison.OrdinalIgnoreCase)).Name
+        ProjectPackages.Find(resource, [.. Libraries.Select(library => library.Package)]) is { } package
+            ? Array.Find(Libraries, library => library.Package == package).Name
             : null;
-
-    private static string? FindProject(IResource resource) =>
-        resource.IsContainer() ? null : resource.Annotations.OfType<IProjectMetadata>().LastOrDefault()?.ProjectPath;
-
-    /// <summary>Returns the paths of NuGet's assets file in the default layout and the artifacts layout, and then the project.</summary>
-    private static IEnumerable<string> GetDependencyFiles(string project)
-    {
-        var directory = Path.GetDirectoryName(project);
-        yield return Path.Join(directory, "obj", AssetsFile);
-        for (; !string.IsNullOrEmpty(directory); directory = Path.GetDirectoryName(directory))
-        {
-            yield return Path.Join(directory, "artifacts", "obj", Path.GetFileNameWithoutExtension(project), AssetsFile);
-        }
-
-        yield return project;
-    }
-
-    private static string? Read(string path)
-    {
-        try
-        {
-            return new FileInfo(path) is { Exists: true, Length: > 0 and <= MaxFileBytes } ? File.ReadAllText(path) : null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null;
-        }
-    }
 
     /// <summary>Saves the hook until the AppHost exits, because a process that's still starting would fail without the file.</summary>
     private static string SaveHook()

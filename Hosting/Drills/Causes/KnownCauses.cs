@@ -3,11 +3,11 @@ namespace RedisTopologies.Hosting.Drills.Causes;
 /// <summary>Names the causes of findings, and selects the fix for an app's language and client.</summary>
 internal static class KnownCauses
 {
-    public static DrillCause StaysOnReplica(AppProfile app) =>
-        DescribeClient(app, GetFixes(app).StaysOnReplica, "stays-on-replica", "keeps its connection to a demoted primary");
+    public static DrillCause StaysOnReplica(AppProfile app) => DescribeClient(
+        app, ResilienceFix.ForConnection(app, GetFixes(app).StaysOnReplica), "stays-on-replica", "keeps its connection to a demoted primary");
 
-    public static DrillCause IgnoresSilence(AppProfile app) =>
-        DescribeClient(app, GetFixes(app).IgnoresSilence, "ignores-silence", "doesn't detect a silent connection");
+    public static DrillCause IgnoresSilence(AppProfile app) => DescribeClient(
+        app, ResilienceFix.ForConnection(app, GetFixes(app).IgnoresSilence), "ignores-silence", "doesn't detect a silent connection");
 
     public static DrillCause MissingScript(AppProfile app) =>
         DescribeClient(app, GetFixes(app).MissingScript, "missing-script", "doesn't load a script again after Redis has lost it");

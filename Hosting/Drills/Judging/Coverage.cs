@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Baselines;
+using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Judging;
@@ -41,11 +42,15 @@ internal static class Coverage
 
     private static string[] GetWatched(Baseline baseline) => [.. baseline.Watched.Select(one => $"{one}").Order(StringComparer.Ordinal)];
 
+    /// <summary>Determines whether a signal is probably the resilience package deleting entries that it couldn't write.</summary>
+    private static bool IsRepair(AppTimeline app, Baseline baseline, Signal signal) =>
+        signal.IsDeletion && app.Profile.Features.HasFlag(AppFeatures.Resilience) && !baseline.First.Has(signal);
+
     private static string[] GetUnwatched(AppTimeline app, Baseline baseline) =>
     [
         .. from signal in app.Signals.Except(baseline.Watched)
            where (signal.IsWork || signal.Kind == SignalKind.Subscription) && signal.Pattern is not null
-           where !baseline.Work.ContainsKey(signal with { Pattern = null })
+           where !baseline.Work.ContainsKey(signal with { Pattern = null }) && !IsRepair(app, baseline, signal)
            orderby baseline.First.Has(signal) descending, signal.IsStored descending
            select $"{signal}",
     ];

@@ -38,6 +38,9 @@ internal sealed partial class AppTraffic
 
     public IReadOnlyList<ClientLibrary> Clients => _clients;
 
+    /// <summary>Gets or sets the libraries that the app's commands have revealed. A reader needn't hold the lock.</summary>
+    public AppFeatures Features { get; set; }
+
     /// <summary>Gets or sets a callback that receives the database and the first key of each command.</summary>
     public Action<int, ReadOnlySpan<byte>>? OnKeyUsed { get; set; }
 

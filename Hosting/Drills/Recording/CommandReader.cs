@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
+using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
 
@@ -44,7 +45,7 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
     public int Database { get; set; }
 
     /// <summary>Determines whether a key or channel belongs to a client's own coordination, such as StackExchange.Redis's.</summary>
-    public static bool IsHousekeeping(ReadOnlySpan<byte> name) => name.IndexOf("__Booksleeve_"u8) >= 0;
+    public static bool IsHousekeeping(ReadOnlySpan<byte> name) => name.IndexOf("__Booksleeve_"u8) >= 0 || IsResilienceProbe(name);
 
     public SentCommand Read(ReadOnlySpan<byte> request)
     {
@@ -58,6 +59,19 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
         return shapes.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(upper[..length], out var name, out var shape)
             ? new(name, Classify(name, shape, arguments), count) { IsPoll = ReadPoll(name, arguments), Database = database }
             : new(string.Empty, Activity: null, count);
+    }
+
+    private static bool IsResilienceProbe(ReadOnlySpan<byte> key) => key.EndsWith("redis-resilience-probe"u8);
+
+    /// <summary>Recognizes a .NET library by its reads. Session state, whose keys are GUIDs, doesn't count as a cache.</summary>
+    private static AppFeatures GetFeature(string name, RespStrings arguments)
+    {
+        var key = name is "GET" or "HMGET" ? arguments.Next() : [];
+        return IsResilienceProbe(key) ? AppFeatures.Resilience
+            : key.IndexOf("__MSOCV_"u8) >= 0 ? AppFeatures.OutputCache
+            : name == "HMGET" && arguments.Next().SequenceEqual("absexp"u8) && !Utf8Parser.TryParse(key, out Guid _, out _)
+                ? AppFeatures.DistributedCache
+            : AppFeatures.None;
     }
 
     /// <summary>Advances past a keyword. Returns false if the arguments don't contain it.</summary>
@@ -80,6 +94,7 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
     private Activity? Classify(string name, CommandShape shape, RespStrings arguments)
     {
         var kind = shape.Access == CommandAccess.Read ? SignalKind.Read : SignalKind.Write;
+        traffic.Features |= GetFeature(name, arguments);
         switch (name)
         {
             case "PING":

@@ -31,6 +31,8 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         DrillResult[] results = [.. verdicts.Select(verdict => verdict.Result)];
         var (outcome, summary) = Conclude(results, abortReason);
         var affected = results.Where(result => result.Impact is { IsAffected: true }).DistinctBy(result => result.Scenario).Count();
+        var causes = verdicts.SelectMany(verdict => verdict.Causes).Distinct()
+            .Select(cause => cause == Budgets.Exceeded ? Recommendations.ForBudgets(Apps, results) : cause);
         return new()
         {
             Name = name,
@@ -41,7 +43,8 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
             Results = results,
-            Causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge, StringComparer.Ordinal)],
+            Causes = [.. causes.GroupBy(cause => cause.Id, Merge, StringComparer.Ordinal)],
+            Recommendations = [.. Recommendations.ForImpact(Apps, results)],
             Warnings =
             [
                 .. verdicts.SelectMany(verdict => verdict.Warnings).Distinct(),

@@ -57,6 +57,7 @@ internal static class ReportText
             new ReportSection(cause.Title, [.. GetFindings(report, cause), ($"Fix: {cause.Advice}", [])], cause.Code)),
         new("Impact on users:", [.. report.Results.Where(result => result is { Findings: [], Impact.IsAffected: true })
             .Select(result => ($"{result.Resource}, {result.Scenario}:", result.Impact!.Summary))]),
+        CreateSection("To reduce the impact:", report.Recommendations),
         CreateSection("Inconclusive:", GetUndecided(report, isUncovered: false)),
         CreateSection("Not covered:", GetUndecided(report, isUncovered: true)),
         CreateSection("Recovered:", report.Results.Where(result => result.Outcome == DrillOutcome.Passed)

@@ -10,7 +10,7 @@ public sealed class ConnectionTapTests
 {
     private static readonly Dictionary<string, CommandShape> Shapes = new (string Names, CommandShape Shape)[]
     {
-        ("GET", new(CommandAccess.Read, 1, 1, 1)),
+        ("GET HMGET", new(CommandAccess.Read, 1, 1, 1)),
         ("SET DEL INCR BLPOP XREADGROUP", new(CommandAccess.Write, 1, 1, 1)),
         ("PING SELECT AUTH HELLO CLIENT MULTI EXEC EVAL EVALSHA PUBLISH SUBSCRIBE UNSUBSCRIBE PSUBSCRIBE", 
             new(CommandAccess.None, 0, 0, 0)),
@@ -33,6 +33,21 @@ public sealed class ConnectionTapTests
         Assert.Equal(["GET on user:*", "SET on big:*"], Describe(sample));
         Assert.Equal([new("READONLY", "INCR on hits", 1)], sample.Errors);
         Assert.True(_tap.IsOnReplica);
+    }
+
+    [Theory]
+    [InlineData("GET shop__MSOCV_redis-resilience-probe", "Resilience", 0)]
+    [InlineData("HMGET redis-resilience-probe absexp sldexp data", "Resilience", 0)]
+    [InlineData("GET shop__MSOCV_page", "OutputCache", 1)]
+    [InlineData("HMGET price:1 absexp sldexp data", "DistributedCache", 1)]
+    [InlineData("HMGET 0f8fad5b-d9cb-469f-a165-70867728950e absexp sldexp data", "None", 1)]
+    [InlineData("HMGET price:1 amount", "None", 1)]
+    public void A_read_reveals_its_library_and_a_probe_is_not_work(string request, string feature, int work)
+    {
+        Send(request);
+        Reply("$-1");
+
+        Assert.Equal((feature, work), ($"{_traffic.Features}", Describe(Take()).Length));
     }
 
     [Theory]

@@ -1,0 +1,45 @@
+namespace RedisTopologies.Hosting.Drills.Apps;
+
+/// <summary>Finds the NuGet packages that a .NET project depends on.</summary>
+internal static class ProjectPackages
+{
+    private const string AssetsFile = "project.assets.json";
+
+    /// <summary>The maximum size of a file that lists dependencies. A large project's assets file has a few megabytes.</summary>
+    private const int MaxFileBytes = 32 * 1024 * 1024;
+
+    /// <summary>Returns the first of the packages that a project depends on, even indirectly, or null if there is none.</summary>
+    public static string? Find(IResource resource, params string[] packages) =>
+        FindProject(resource) is { } project && GetDependencyFiles(project).Select(Read).FirstOrDefault(one => one is not null) is { } text
+            ? Array.Find(packages, package => text.Contains($"\"{package}/", StringComparison.OrdinalIgnoreCase)
+                || text.Contains($"Include=\"{package}", StringComparison.OrdinalIgnoreCase))
+            : null;
+
+    public static string? FindProject(IResource resource) =>
+        resource.IsContainer() ? null : resource.Annotations.OfType<IProjectMetadata>().LastOrDefault()?.ProjectPath;
+
+    /// <summary>Returns the paths of NuGet's assets file in the default layout and the artifacts layout, and then the project.</summary>
+    private static IEnumerable<string> GetDependencyFiles(string project)
+    {
+        var directory = Path.GetDirectoryName(project);
+        yield return Path.Join(directory, "obj", AssetsFile);
+        for (; !string.IsNullOrEmpty(directory); directory = Path.GetDirectoryName(directory))
+        {
+            yield return Path.Join(directory, "artifacts", "obj", Path.GetFileNameWithoutExtension(project), AssetsFile);
+        }
+
+        yield return project;
+    }
+
+    private static string? Read(string path)
+    {
+        try
+        {
+            return new FileInfo(path) is { Exists: true, Length: > 0 and <= MaxFileBytes } ? File.ReadAllText(path) : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}
