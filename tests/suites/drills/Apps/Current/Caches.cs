@@ -50,7 +50,7 @@ internal class DistributedCacheApp : SampleApp
     {
         var key = $"{CachePrefix}{Guid.NewGuid()}";
         await cache.SetStringAsync(key, "ok", new DistributedCacheEntryOptions { SlidingExpiration = Expiration });
-        return await cache.GetStringAsync(key);
+        return await cache.GetStringAsync(key) ?? "miss";
     });
 }
 
