@@ -32,7 +32,7 @@ internal static class ResilienceFix
         var prefixes = isCacheAffected && app.Features.HasFlag(AppFeatures.DistributedCache) ? $" {Prefixes}" : null;
         var benefits = (isCacheAffected ? $" Output caching and HybridCache then treat a slow or absent Redis as a miss.{prefixes}" : null)
             + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name)
-                ? " A silent connection is replaced within seconds."
+                ? " A silent connection is usually replaced within seconds."
                 : null)
             + (results.Any(one => one.Resource == name && one.Impact!.Health is { IsAffected: true })
                 ? " Aspire's Redis health check reports Degraded instead of Unhealthy."
