@@ -57,9 +57,10 @@ internal sealed class Baseline
     /// <summary>Gets the error codes and logged errors that appeared without a fault.</summary>
     public IReadOnlySet<string> Errors { get; }
 
-    /// <summary>Gets a value indicating whether a request isn't judged, although its latest known result isn't a failure.</summary>
-    public bool MayBeWarmingUp => FailingRequests.Keys
-        .Any(label => First.GetRequests(label).LastOrDefault(result => result.Status is not null) is null or { IsSuccess: true });
+    /// <summary>Gets a value indicating whether a warm-up or a pause may have kept a request from succeeding in each part.</summary>
+    public bool IsDisturbed => Requests.Keys.Concat(FailingRequests.Keys).Any(label => First.GetRequests(label) is var results
+        && results.LastOrDefault(result => result.Status is not null) is null or { IsSuccess: true }
+        && (FailingRequests.ContainsKey(label) || CountParts(results.Where(one => one.IsSuccess).Select(one => one.End), First) < Parts));
 
     public bool IsRunning => !First.Samples[^1].IsDown;
 

@@ -51,10 +51,10 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
 
         await _startup.FinishAsync(facts.HasDiscovered, cancellationToken).ConfigureAwait(false);
         await RecordPhaseAsync("Recording the baseline.", cancellationToken).ConfigureAwait(false);
-        if (judge.Timeline.Apps.Any(app => judge.GetBaseline(app).MayBeWarmingUp))
+        if (judge.Timeline.Apps.Any(app => judge.GetBaseline(app).IsDisturbed))
         {
             DiscardBaseline();
-            await RecordPhaseAsync("Recording the baseline again, because a request may have been warming up.", cancellationToken)
+            await RecordPhaseAsync("Recording the baseline again, because a request was slow or irregular.", cancellationToken)
                 .ConfigureAwait(false);
         }
     }

@@ -52,6 +52,7 @@ public sealed class CoverageTests
 
     [Theory]
     [InlineData(6, "503", 0.01, true)]
+    [InlineData(4, "200", 5, true)]
     [InlineData(12, "200", 20, true)]
     [InlineData(12, "503", 0.01, false)]
     [InlineData(0, "200", 0.01, false)]
@@ -59,7 +60,7 @@ public sealed class CoverageTests
     {
         var judge = new SimulatedDrill(time => time <= until ? new() { Status = status, Latency = latency } : new()).Judge;
 
-        Assert.Equal(expected, judge.GetBaseline(judge.Timeline.Apps[0]).MayBeWarmingUp);
+        Assert.Equal(expected, judge.GetBaseline(judge.Timeline.Apps[0]).IsDisturbed);
     }
 
     [Theory]
