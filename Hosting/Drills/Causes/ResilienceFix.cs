@@ -28,7 +28,8 @@ internal static class ResilienceFix
     public static string? ForImpact(string name, AppProfile app, IReadOnlyList<DrillResult> results)
     {
         var affected = results.Where(result => result.Impact!.Requests.Any(request => request.IsAffected)).ToList();
-        var isCacheAffected = affected.Count > 0 && (app.Features & (AppFeatures.OutputCache | AppFeatures.DistributedCache)) != 0;
+        var isCacheAffected = affected.Count > 0
+            && (app.Features.HasFlag(AppFeatures.OutputCache) || app.Features.HasFlag(AppFeatures.DistributedCache));
         var prefixes = isCacheAffected && app.Features.HasFlag(AppFeatures.DistributedCache) ? $" {Prefixes}" : null;
         var benefits = (isCacheAffected ? $" Output caching and HybridCache then treat a slow or absent Redis as a miss.{prefixes}" : null)
             + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name)
