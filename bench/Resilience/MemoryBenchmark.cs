@@ -6,7 +6,7 @@ namespace Resilience.Bench;
 /// <summary>Measures one instance's managed heap during a long outage in which every read has a new key.</summary>
 internal static class MemoryBenchmark
 {
-    /// <summary>A rate at which each cache has skipped 50,000 writes, and overflowed its queue, by the sixth minute.</summary>
+    /// <summary>A rate at which the distributed cache skips 50,000 writes, which overflows its queue, within three minutes.</summary>
     private const int ReadsPerMinute = 27_000;
 
     public static async Task RunAsync(Settings settings)
