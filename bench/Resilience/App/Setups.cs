@@ -68,16 +68,18 @@ internal static class Setups
         options.KeepAlive = 5;
         options.ReconnectRetryPolicy = new LinearRetry(1000);
         options.HeartbeatInterval = TimeSpan.FromMilliseconds(100);
+        if (setup is Setup.FusionCache)
+        {
+            // This timeout detects a silent backplane, but tolerates the latency fault. Circuit breakers would leave more keys stale.
+            options.SyncTimeout = options.AsyncTimeout = 2500;
+            return;
+        }
+
+        options.SyncTimeout = options.AsyncTimeout = CacheTimeoutMilliseconds;
+        (options.BacklogPolicy, options.ConnectTimeout) = (BacklogPolicy.FailFast, 1000);
 #if CIRCUIT_BREAKER
         options.CircuitBreaker = new StackExchange.Redis.Availability.CircuitBreaker.Builder { MinimumNumberOfFailures = 2 };
 #endif
-
-        // FusionCache has its own timeout, but needs a short one in the client to detect a silent backplane.
-        options.SyncTimeout = options.AsyncTimeout = setup is Setup.FusionCache ? 1000 : CacheTimeoutMilliseconds;
-        if (setup is Setup.Configured)
-        {
-            (options.BacklogPolicy, options.ConnectTimeout) = (BacklogPolicy.FailFast, 1000);
-        }
     }
 
     private static void AddFusionCache(IServiceCollection services)
@@ -89,7 +91,7 @@ internal static class Setups
             .WithDefaultEntryOptions(entry => Limit(entry.SetDuration(Lifetime)))
             .WithOptions(options =>
             {
-                options.DistributedCacheCircuitBreakerDuration = options.AutoRecoveryDelay = TimeSpan.FromSeconds(2);
+                options.AutoRecoveryDelay = TimeSpan.FromSeconds(2);
                 Limit(options.TagsDefaultEntryOptions);
             })
             .AsHybridCache();
