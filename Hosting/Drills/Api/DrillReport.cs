@@ -73,6 +73,8 @@ public sealed record DrillReport
     /// <summary>Gets the path of the HTML report, or <see langword="null"/> if it wasn't saved. The JSON file is next to it.</summary>
     public string? Path { get; internal init; }
 
+    internal bool HasBudget { get; init; }
+
     /// <summary>Throws unless the drill passed.</summary>
     /// <exception cref="FaultCheckException">The drill has a finding or is inconclusive. The message is the report as text.</exception>
     public void AssertPassed()

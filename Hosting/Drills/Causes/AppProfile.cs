@@ -26,6 +26,7 @@ internal enum AppFeatures
 
     /// <summary>The resilience package.</summary>
     Resilience = 4,
+    FusionCache = 8,
 }
 
 /// <summary>Describes an app's language and Redis clients, which determine the advice for its findings.</summary>

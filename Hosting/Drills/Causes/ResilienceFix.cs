@@ -9,6 +9,9 @@ internal static class ResilienceFix
     private const string Call = "builder.AddRedisResilience()";
     private const string Prefixes = "For IDistributedCache, list the prefixes of the keys that are only a cache in CacheKeyPrefixes.";
 
+    /// <summary>The longest recovery from silence to expect with the package. It may not improve on a faster one.</summary>
+    private const int MaxSilenceSeconds = 15;
+
     /// <summary>The oldest version of StackExchange.Redis that the package supports.</summary>
     private static readonly Version MinClient = new(2, 13, 17);
 
@@ -28,11 +31,13 @@ internal static class ResilienceFix
     public static string? ForImpact(string name, AppProfile app, IReadOnlyList<DrillResult> results)
     {
         var affected = results.Where(result => result.Impact!.Requests.Any(request => request.IsAffected)).ToList();
-        var isCacheAffected = affected.Count > 0
-            && (app.Features.HasFlag(AppFeatures.OutputCache) || app.Features.HasFlag(AppFeatures.DistributedCache));
-        var prefixes = isCacheAffected && app.Features.HasFlag(AppFeatures.DistributedCache) ? $" {Prefixes}" : null;
+
+        // FusionCache handles the failures of its distributed cache itself.
+        var hasEntries = app.Features.HasFlag(AppFeatures.DistributedCache) && !app.Features.HasFlag(AppFeatures.FusionCache);
+        var isCacheAffected = affected.Count > 0 && (hasEntries || app.Features.HasFlag(AppFeatures.OutputCache));
+        var prefixes = isCacheAffected && hasEntries ? $" {Prefixes}" : null;
         var benefits = (isCacheAffected ? $" Output caching and HybridCache then treat a slow or absent Redis as a miss.{prefixes}" : null)
-            + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name)
+            + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name && one.Seconds > MaxSilenceSeconds)
                 ? " A silent connection is usually replaced within seconds."
                 : null)
             + (results.Any(one => one.Resource == name && one.Impact!.Health is { IsAffected: true })

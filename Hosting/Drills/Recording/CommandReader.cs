@@ -69,6 +69,7 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
         var key = name is "GET" or "HMGET" ? arguments.Next() : [];
         return IsResilienceProbe(key) ? AppFeatures.Resilience
             : key.IndexOf("__MSOCV_"u8) >= 0 ? AppFeatures.OutputCache
+            : key.IndexOf("__fc:"u8) >= 0 ? AppFeatures.FusionCache
             : name == "HMGET" && arguments.Next().SequenceEqual("absexp"u8) && !Utf8Parser.TryParse(key, out Guid _, out _)
                 ? AppFeatures.DistributedCache
             : AppFeatures.None;

@@ -35,7 +35,7 @@ internal static class ReportText
         where !finding.IsAccepted
         select $"To run one scenario again, pass '--scenarios {result.Scenario}'. To accept a finding, pass "
             + $"'--accept {result.Resource}:{result.Scenario}:{finding.Cause.Split('/')[0]}' or call {nameof(DrillOptions.AcceptCause)}.")
-        .FirstOrDefault() ?? (report.Results.Any(result => result is { Findings: [], Impact.IsAffected: true })
+        .FirstOrDefault() ?? (!report.HasBudget && report.Results.Any(result => result is { Findings: [], Impact.IsAffected: true })
             ? "Impact fails a drill only if it exceeds a budget, such as '--max-errors 1% --max-latency 1s'."
             : null);
 

@@ -66,6 +66,7 @@ public sealed class ImpactTests
         new DrillArguments(MaxErrors: errors, MaxLatency: latency).ApplyTo(_drill.Options);
 
         _drill.Report.AssertResults(passes ? [] : ["api outage Failed over-budget"]);
+        Assert.DoesNotContain("--max-errors", $"{_drill.Report}");
     }
 
     [Fact]

@@ -16,15 +16,19 @@ public sealed class ResilienceAdviceTests
     [Theory]
     [InlineData(Client, "OutputCache", "outage", true)]
     [InlineData(Client, "DistributedCache", "slow-redis", true)]
-    [InlineData(Client, "None", "silent-connections", true)]
+    [InlineData(Client, "None", "silent-connections", true, 20)]
+    [InlineData(Client, "None", "silent-connections", false, 5)]
+    [InlineData(Client, "DistributedCache, FusionCache", "outage", false)]
     [InlineData(Client, "None", "outage", false)]
     [InlineData(Client, "OutputCache", "no-fault", false)]
     [InlineData(Client, "OutputCache, Resilience", "outage", false)]
-    [InlineData("ioredis", "None", "silent-connections", false)]
-    public void The_package_is_recommended_only_for_an_impact_that_it_reduces(string client, string features, string name, bool expected)
+    [InlineData("ioredis", "None", "silent-connections", false, 20)]
+    public void The_package_is_recommended_only_for_an_impact_that_it_reduces(
+        string client, string features, string name, bool expected, int recovery = -1)
     {
         var scenario = DrillScenario.All.Append(DrillScenario.NoFault).First(one => one.Name == name);
-        var drill = new SimulatedDrill(null, App(Enum.Parse<AppFeatures>(features), client)).Trial(scenario, SlowDuringFault);
+        var drill = new SimulatedDrill(null, App(Enum.Parse<AppFeatures>(features), client))
+            .Trial(scenario, time => new() { Latency = time < recovery ? 3 : 0.01 });
         Assert.Equal(expected, $"{drill.Report}".Contains(Add));
         Assert.Equal(features == "DistributedCache", $"{drill.Report}".Contains("CacheKeyPrefixes"));
 
