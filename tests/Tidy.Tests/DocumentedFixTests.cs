@@ -12,13 +12,20 @@ public sealed class DocumentedFixTests
         GetCodeBlocks("docs/reference/scorecard.md").Order());
 
     [Fact]
-    public void The_guide_shows_the_call_that_the_fix_documents_and_the_suite_runs()
+    public void The_suite_runs_the_call_that_the_fix_documents()
     {
-        var call = Assert.Single(GetCodeBlocks("docs/guides/run-a-drill.md"), code => code.Contains("QuitOnReadOnly"));
+        var call = Repository.Read($"{Fixes}QuitOnReadOnly.cs").Split('\n')[1].TrimStart('/', ' ');
 
-        Assert.Contains(call, Repository.Read($"{Fixes}QuitOnReadOnly.cs"), StringComparison.Ordinal);
+        Assert.EndsWith("QuitOnReadOnlyAsync());", call, StringComparison.Ordinal);
         Assert.Contains(call, Repository.Read("tests/suites/drills/Apps/Current/Caches.cs"), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("docs/guides/run-a-drill.md")]
+    [InlineData("Hosting/Drills/Causes/ResilienceFix.cs")]
+    [InlineData("tests/suites/drills/Apps/Current/SampleApp.Resilience.cs")]
+    public void The_guide_the_advice_and_the_suite_use_the_same_resilience_call(string file) =>
+        Assert.Contains("builder.AddRedisResilience(", Repository.Read(file), StringComparison.Ordinal);
 
     private static IEnumerable<string> GetCodeBlocks(string page) =>
         Repository.Read(page).Split("```").Where((_, index) => index % 2 == 1).Select(block => block.Split('\n', 2)[1]);

@@ -4,7 +4,10 @@ namespace RedisTopologies.Hosting.Drills.Causes;
 internal static class KnownCauses
 {
     public static DrillCause StaysOnReplica(AppProfile app) => DescribeClient(
-        app, ResilienceFix.ForConnection(app, GetFixes(app).StaysOnReplica), "stays-on-replica", "keeps its connection to a demoted primary");
+        app,
+        ResilienceFix.ForConnection(app, GetFixes(app).StaysOnReplica),
+        "stays-on-replica",
+        "keeps its connection to a demoted primary");
 
     public static DrillCause IgnoresSilence(AppProfile app) => DescribeClient(
         app, ResilienceFix.ForConnection(app, GetFixes(app).IgnoresSilence), "ignores-silence", "doesn't detect a silent connection");

@@ -107,7 +107,8 @@ internal static class Catalog
 
     private static IEnumerable<App> GetRows(App app)
     {
-        App With(string setup) => app with { Name = $"{app.Name}-{setup}", Title = $"{app.Title} **+ {setup}**", Setup = setup, Fixes = [] };
+        App With(string setup) =>
+            app with { Name = $"{app.Name}-{setup}", Title = $"{app.Title} **+ {setup}**", Setup = setup, Fixes = [] };
 
         yield return app;
         if (app.Name is "stack-exchange" or "output-cache" or "distributed-cache")

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 namespace DrillApps;
 
 /// <summary>Represents a small app that uses one library. The library has its default settings unless a fix is named.</summary>
-internal abstract class SampleApp
+internal abstract partial class SampleApp
 {
     protected const string ConnectionName = "cache";
     protected const string CachePrefix = "item:";
@@ -34,13 +34,7 @@ internal abstract class SampleApp
             await RedisStartup.WaitForRedisAsync(ConnectionString);
         }
 
-#if RESILIENCE
-        if (HasFix("resilience"))
-        {
-            builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(CachePrefix));
-        }
-#endif
-
+        AddResilience(builder);
         AddServices(builder);
         var app = builder.Build();
         Map(app);
@@ -78,11 +72,7 @@ internal abstract class SampleApp
     {
         if (HasFix("breaker"))
         {
-#if BREAKER
-            options.CircuitBreaker = new StackExchange.Redis.Availability.CircuitBreaker.Builder { MinimumNumberOfFailures = 2 };
-#else
-            throw new ArgumentException("The circuit breaker requires StackExchange.Redis 3.", nameof(options));
-#endif
+            AddBreaker(options);
         }
     }
 
@@ -101,4 +91,9 @@ internal abstract class SampleApp
 
     /// <summary>Returns a factory for a library that otherwise creates its own multiplexer, or null if no fix needs one.</summary>
     protected Func<Task<IConnectionMultiplexer>>? GetMultiplexerFactory() => QuitsOnReadOnly ? () => Task.FromResult(Connect()) : null;
+
+    // These methods are implemented only for the versions of StackExchange.Redis that support them.
+    static partial void AddBreaker(ConfigurationOptions options);
+
+    partial void AddResilience(WebApplicationBuilder builder);
 }
