@@ -35,9 +35,10 @@ public sealed partial class StyleTests
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
-        // Delays are allowed only in Eventually, which polls a condition until a timeout.
+        // Delays are allowed only in Eventually, which polls a condition until a timeout, and in Link, which simulates a slow network.
         var violations = Repository.CSharp("tests/")
             .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
+                && file != "tests/Resilience.Tests/Connections/Link.cs"
                 && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 

@@ -19,7 +19,7 @@ internal enum Setup
 }
 
 /// <summary>Registers the client and the caches of each compared setup.</summary>
-internal static class Setups
+internal static partial class Setups
 {
     /// <summary>The lifetime of a cache entry. It's longer than a run, so that expiration can't hide staleness.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(2);
@@ -77,10 +77,10 @@ internal static class Setups
 
         options.SyncTimeout = options.AsyncTimeout = CacheTimeoutMilliseconds;
         (options.BacklogPolicy, options.ConnectTimeout) = (BacklogPolicy.FailFast, 1000);
-#if CIRCUIT_BREAKER
-        options.CircuitBreaker = new StackExchange.Redis.Availability.CircuitBreaker.Builder { MinimumNumberOfFailures = 2 };
-#endif
+        AddCircuitBreaker(options);
     }
+
+    static partial void AddCircuitBreaker(ConfigurationOptions options);
 
     private static void AddFusionCache(IServiceCollection services)
     {

@@ -3,6 +3,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Trait("Duration", "Long")]
 public sealed class CommandTimeoutTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Trait("Duration", "Long")]
 public sealed class HealthyConnectionTests
 {
     [Fact]

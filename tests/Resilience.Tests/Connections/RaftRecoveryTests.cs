@@ -2,6 +2,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Trait("Duration", "Long")]
 public sealed class RaftRecoveryTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Trait("Duration", "Long")]
 public sealed class SilenceTests
 {
     [Fact]
