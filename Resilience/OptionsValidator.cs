@@ -12,13 +12,18 @@ internal sealed class OptionsValidator : IValidateOptions<RedisResilienceOptions
         CheckRange(nameof(options.SilenceTimeout), options.SilenceTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         CheckRange(nameof(options.MaxEntryLifetime), options.MaxEntryLifetime, TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
         CheckRange(nameof(options.MaxPendingInvalidations), options.MaxPendingInvalidations, 2, 10_000_000);
-        if (options.CacheKeyPrefixes.Any(prefix => string.IsNullOrWhiteSpace(prefix) || prefix.EndsWith('*')))
-        {
-            result.AddError($"{RedisResilienceOptions.SectionName}:{nameof(options.CacheKeyPrefixes)} can't contain an empty prefix or a "
-                + "wildcard. Specify the text that the keys start with, such as \"product:\".");
-        }
-
+        CheckText(nameof(options.CacheKeyPrefixes), options.CacheKeyPrefixes);
+        CheckText(nameof(options.StateKeyWords), options.StateKeyWords);
         return result.Build();
+
+        void CheckText(string option, IList<string> values)
+        {
+            if (values.Any(value => string.IsNullOrWhiteSpace(value) || value.EndsWith('*')))
+            {
+                result.AddError($"{RedisResilienceOptions.SectionName}:{option} can't contain an empty value or a wildcard. "
+                    + "Specify literal text from the keys, such as \"product:\".");
+            }
+        }
 
         void CheckRange<T>(string option, T value, T minimum, T maximum)
             where T : IComparable<T>

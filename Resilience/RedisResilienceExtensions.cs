@@ -54,10 +54,10 @@ public static class RedisResilienceExtensions
         section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true);
 
         // The binder ignores a single value in place of an array.
-        if (section[nameof(options.CacheKeyPrefixes)] is { Length: > 0 })
+        string[] arrays = [nameof(options.CacheKeyPrefixes), nameof(options.StateKeyWords)];
+        if (Array.Find(arrays, name => section[name] is { Length: > 0 }) is { } single)
         {
-            throw new InvalidOperationException($"{section.Path}:{nameof(options.CacheKeyPrefixes)} must be an array. "
-                + "In an environment variable, append __0 to the name.");
+            throw new InvalidOperationException($"{section.Path}:{single} must be an array. In an environment variable, append __0 to it.");
         }
     }
 }

@@ -12,10 +12,17 @@ public sealed class RedisResilienceOptions
     /// <remarks>Prefixes are case-sensitive, and don't include the cache's <c>InstanceName</c>.</remarks>
     public IList<string> CacheKeyPrefixes { get; } = [];
 
+    /// <summary>
+    /// Gets the words that mark a key as state that the app can't load again. A <c>HybridCache</c> or <c>IDistributedCache</c> key that
+    /// contains one never times out early, and is never deleted. Words in a matching <see cref="CacheKeyPrefixes"/> entry don't count.
+    /// </summary>
+    public IList<string> StateKeyWords { get; } = ["auth", "basket", "cart", "counter", "lock", "session", "ticket", "token"];
+
     /// <summary>Gets or sets how long a caller waits for one cache read or write. The default is 300 milliseconds.</summary>
     public TimeSpan CacheTimeout { get; set; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Gets or sets how long a connection can be unresponsive before it's replaced. The default is 4.5 seconds.</summary>
+    /// <remarks>The effective time is between one and four command timeouts, which is 5 to 20 seconds by default.</remarks>
     public TimeSpan SilenceTimeout { get; set; } = TimeSpan.FromSeconds(4.5);
 
     /// <summary>

@@ -75,11 +75,11 @@ internal static class CacheRegistration
     private static IDistributedCache DecorateDistributedCache(IServiceProvider provider, object? key, Registration original)
     {
         var cache = (IDistributedCache)original.Create(provider, key);
-        string[] prefixes = [.. provider.GetRequiredService<IOptions<RedisResilienceOptions>>().Value.CacheKeyPrefixes];
+        var keys = GetKeyRules(provider);
         if (!IsFrom(cache.GetType(), RedisCacheAssembly))
         {
             // A decorator is protected if the cache inside it is registered too, and that one has been created by now.
-            if (prefixes.Length > 0 && !provider.GetRequiredService<CacheGuards>().HasDistributedCache)
+            if (keys.HasPrefixes && !provider.GetRequiredService<CacheGuards>().HasDistributedCache)
             {
                 WarnIfRedis(provider, typeof(IDistributedCache));
             }
@@ -87,26 +87,20 @@ internal static class CacheRegistration
             return cache;
         }
 
+        if (!keys.HasPrefixes)
+        {
+            CacheTelemetry.LogNoPrefixes(provider.GetRequiredService<CacheGuards>().Logger);
+        }
+
         // The container disposes what a factory returns, so an instance that the app owns is always wrapped.
         var owned = original.Instance is null ? cache as IDisposable : null;
-        return prefixes.Length > 0 || owned is null
-            ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), name => IsCacheKey(name, prefixes), owned)
+        return keys.HasPrefixes || owned is null
+            ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), keys.IsDistributedEntry, owned)
             : cache;
     }
 
-    private static bool IsCacheKey(string key, string[] prefixes)
-    {
-        foreach (var prefix in prefixes)
-        {
-            if (key.StartsWith(prefix, StringComparison.Ordinal))
-            {
-                // A short prefix can match a session's key, which is a GUID, or a tag marker.
-                return !Guid.TryParseExact(key, "D", out _) && !key.StartsWith(HybridCacheBackend.MarkerPrefix, StringComparison.Ordinal);
-            }
-        }
-
-        return false;
-    }
+    private static KeyRules GetKeyRules(IServiceProvider provider) =>
+        new(provider.GetRequiredService<IOptions<RedisResilienceOptions>>().Value);
 
     private static ResilientOutputCache DecorateOutputCache(IServiceProvider provider, Func<IOutputCacheStore> create)
     {
@@ -154,7 +148,7 @@ internal static class CacheRegistration
         };
     }
 
-    /// <summary>The services that HybridCache sees, in which a Redis distributed cache guards every key.</summary>
+    /// <summary>The services that HybridCache sees, in which a Redis distributed cache needs no prefixes.</summary>
     private sealed class HybridCacheServices(IServiceProvider provider) : IKeyedServiceProvider
     {
         public object? GetService(Type serviceType) =>
@@ -175,8 +169,8 @@ internal static class CacheRegistration
 
             if (IsFrom(cache.GetType(), RedisCacheAssembly))
             {
-                return new HybridCacheBackend(
-                    cache, GetGuard(provider, key, cache), provider.GetService<TimeProvider>() ?? TimeProvider.System);
+                var clock = provider.GetService<TimeProvider>() ?? TimeProvider.System;
+                return new HybridCacheBackend(cache, GetGuard(provider, key, cache), GetKeyRules(provider), clock);
             }
 
             WarnIfRedis(provider, typeof(HybridCache));

@@ -47,6 +47,10 @@ internal sealed partial class CacheTelemetry(string cache, ILogger logger, Resil
         + "singleton. To protect it, register Microsoft's Redis cache directly.")]
     public static partial void LogUnsupported(ILogger logger, string service);
 
+    [LoggerMessage(109, LogLevel.Information, "Direct calls to IDistributedCache don't fail open. If the app caches data that way, add "
+        + "the prefixes of its keys to RedisResilience:CacheKeyPrefixes.")]
+    public static partial void LogNoPrefixes(ILogger logger);
+
     private static bool IsFirst(ref long last) =>
         Environment.TickCount64 - Interlocked.Exchange(ref last, Environment.TickCount64) >= QuietMilliseconds;
 

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>The distributed cache that HybridCache uses. Every key is guarded, and tag markers get special treatment.</summary>
+/// <summary>The distributed cache that HybridCache uses. Keys need no prefix, and tag markers get special treatment.</summary>
 /// <remarks>
 /// A marker holds the time at which a tag was invalidated. A missing marker means "never", so markers never fail open and are never
 /// deleted. If reading one throws, HybridCache assumes that the tag has just been invalidated.
 /// </remarks>
-internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard guard, TimeProvider clock)
-    : ResilientDistributedCache(inner, guard, _ => true, owned: null)
+internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard guard, KeyRules keys, TimeProvider clock)
+    : ResilientDistributedCache(inner, guard, keys.IsHybridEntry, owned: null)
 {
     public const string MarkerPrefix = "__MSFT_HCT__";
 
@@ -21,9 +21,11 @@ internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard gua
 
     public override Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
-        if (!IsMarker(key))
+        if (!KeyRules.IsTagMarker(key))
         {
-            return _wildcard.IsCompleted ? base.GetAsync(key, token) : Guard.ReadAsync(key, ReadAfterWildcardAsync, token);
+            return _wildcard.IsCompleted ? base.GetAsync(key, token)
+                : keys.IsHybridEntry(key) ? Guard.ReadAsync(key, ReadAfterWildcardAsync, token)
+                : ReadAfterWildcardAsync(key);
         }
 
         // The cache timeout doesn't apply, because one slow read would discard every entry that has the tag.
@@ -35,12 +37,10 @@ internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard gua
     }
 
     protected override Task WriteAsync(string key, byte[] copy, DistributedCacheEntryOptions options, CancellationToken token) =>
-        IsMarker(key)
+        KeyRules.IsTagMarker(key)
             ? Guard.InvalidateAsync(
                 () => Inner.SetAsync(key, copy, options, CancellationToken.None), new(key, () => ReplayMarkerAsync(key, options)), token)
             : base.WriteAsync(key, copy, options, token);
-
-    private static bool IsMarker(string key) => key.StartsWith(MarkerPrefix, StringComparison.Ordinal);
 
     private async Task<byte[]?> ReadAfterWildcardAsync(string key)
     {
