@@ -65,7 +65,7 @@ internal sealed class ConnectionMonitor
     }
 
     /// <summary>Gets whether commands should fail fast, or null if the multiplexer doesn't run the app's commands.</summary>
-    public bool? FailsFast => _isSentinel ? null : _state.FailsFast && _mayFailFast;
+    public bool? FailsFast => _isSentinel ? null : _state.FailsFast && _mayFailFast && !_state.HasShortTimeout;
 
     public bool IsConnected => _multiplexer.TryGetTarget(out var multiplexer) && multiplexer.IsConnected;
 

@@ -31,11 +31,17 @@ internal sealed class RecoveryState(TimeSpan commandTimeout)
     /// <summary>The intervals between searches for a primary. The slow one applies only while the app isn't writing.</summary>
     private static readonly TimeSpan FastSearch = TimeSpan.FromSeconds(1.5), SlowSearch = TimeSpan.FromSeconds(30);
 
+    /// <summary>The longest command timeout that counts as failing fast. It's the timeout of RedLock.net.</summary>
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1);
+
     private TimeSpan _downFor, _healthyFor, _sinceSearch = SlowSearch;
     private int _searches;
     private bool _wasUnresponsive;
 
     public bool FailsFast { get; set; }
+
+    /// <summary>Gets whether commands already fail quickly. Rejecting them would gain little, and could lose a lock's release.</summary>
+    public bool HasShortTimeout => commandTimeout <= ShortTimeout;
 
     public bool ShouldSearch { get; private set; }
 

@@ -57,7 +57,7 @@ public sealed class RegistrationTests
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = Environments.Development });
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        var connectionString = builder.Configuration["ConnectionStrings:cache"] = $"{redis.Endpoint},syncTimeout=600000";
+        var connectionString = builder.Configuration["ConnectionStrings:cache"] = $"{redis.Endpoint},syncTimeout=60000";
         builder.Services.AddOutputCache().AddStackExchangeRedisOutputCache(options => options.Configuration = connectionString);
         builder.AddRedisResilience().AddRedisResilience().AddKeyedRedisClient("cache");
         builder.Services.AddRedisPrimaryHealthChecks();

@@ -28,7 +28,7 @@ public sealed class StateTests
     {
         await using var redis = await RedisProcess.StartAsync();
         using var writer = await CacheApp.StartAsync(redis.Endpoint);
-        using var app = await CacheApp.StartAsync($"{redis.Endpoint},syncTimeout=600000", CacheApp.Impatient);
+        using var app = await CacheApp.StartAsync($"{redis.Endpoint},syncTimeout=60000", CacheApp.Impatient);
         await app.FillAsync(Api.Hybrid, "connected");
         await writer.Get<HybridCache>().SetAsync("auth:session:1", "ann");
 

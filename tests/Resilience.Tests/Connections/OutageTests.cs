@@ -32,6 +32,20 @@ public sealed class OutageTests
     }
 
     [Fact]
+    public async Task Commands_with_a_short_timeout_are_still_queued()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{link.Address},syncTimeout=1000");
+
+        link.Rejects = true;
+        link.Reset();
+        await app.LogsAsync("unavailable");
+
+        Assert.Contains("backlog", (await Assert.ThrowsAnyAsync<Exception>(() => app.Database.KeyDeleteAsync("lock"))).Message);
+    }
+
+    [Fact]
     public async Task A_library_can_subscribe_before_its_first_connection()
     {
         await using var server = await RedisProcess.StartAsync();
