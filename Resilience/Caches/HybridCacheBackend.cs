@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Microsoft.Extensions.Caching.Distributed;
 
@@ -36,11 +37,12 @@ internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard gua
         return read;
     }
 
-    protected override Task WriteAsync(string key, byte[] copy, DistributedCacheEntryOptions options, CancellationToken token) =>
-        KeyRules.IsTagMarker(key)
+    protected override Task WriteAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token) =>
+        KeyRules.IsTagMarker(key) && value.ToArray() is var copy
             ? Guard.InvalidateAsync(
                 () => Inner.SetAsync(key, copy, options, CancellationToken.None), new(key, () => ReplayMarkerAsync(key, options)), token)
-            : base.WriteAsync(key, copy, options, token);
+            : base.WriteAsync(key, value, options, token);
 
     private async Task<byte[]?> ReadAfterWildcardAsync(string key)
     {

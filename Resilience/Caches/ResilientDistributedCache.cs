@@ -41,11 +41,11 @@ internal class ResilientDistributedCache(IDistributedCache inner, CacheGuard gua
     }
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        IsGuarded(key) ? WriteAsync(key, value.ToArray(), options, token) : inner.SetAsync(key, value, options, token);
+        IsGuarded(key) ? WriteAsync(key, new ReadOnlySequence<byte>(value), options, token) : inner.SetAsync(key, value, options, token);
 
     public ValueTask SetAsync(
         string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        IsGuarded(key) ? new(WriteAsync(key, value.ToArray(), options, token))
+        IsGuarded(key) ? new(WriteAsync(key, value, options, token))
         : inner is IBufferDistributedCache buffered ? buffered.SetAsync(key, value, options, token)
         : new(inner.SetAsync(key, value.ToArray(), options, token));
 
@@ -65,10 +65,22 @@ internal class ResilientDistributedCache(IDistributedCache inner, CacheGuard gua
 
     public void Dispose() => owned?.Dispose();
 
-    protected virtual Task WriteAsync(string key, byte[] copy, DistributedCacheEntryOptions options, CancellationToken token)
+    protected virtual Task WriteAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return guard.WriteAsync(() => inner.SetAsync(key, copy, options, CancellationToken.None), Deletion(key), token);
+        var copy = new ArraySegment<byte>(ArrayPool<byte>.Shared.Rent((int)value.Length), 0, (int)value.Length);
+        value.CopyTo(copy.AsSpan());
+        return guard.WriteAsync(SendAsync, Deletion(key), token);
+
+        // After a failure, the client might still be using the buffer, so it isn't returned.
+        async Task SendAsync()
+        {
+            await (inner is IBufferDistributedCache buffered
+                ? buffered.SetAsync(key, new ReadOnlySequence<byte>(copy), options, CancellationToken.None).AsTask()
+                : inner.SetAsync(key, copy.ToArray(), options, CancellationToken.None)).ConfigureAwait(false);
+            ArrayPool<byte>.Shared.Return(copy.Array!);
+        }
     }
 
     private static bool TryCopy(byte[]? value, IBufferWriter<byte> destination)
