@@ -56,7 +56,10 @@ internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHea
         }
     }
 
-    /// <summary>A client that has never had a primary might be meant to reach a replica, so the original check decides for it.</summary>
+    /// <summary>
+    /// Runs the primary health check. Falls back to the original check if the client has never reached a primary, because the app might
+    /// connect to a replica intentionally.
+    /// </summary>
     private async Task<HealthCheckResult> CheckAsync(HealthCheckContext context)
     {
         var result = await primary().CheckHealthAsync(context, CancellationToken.None).ConfigureAwait(false);

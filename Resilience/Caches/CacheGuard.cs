@@ -5,7 +5,7 @@ namespace RedisTopologies.Resilience.Caches;
 /// <summary>Decides what happens when a read, a write, or an invalidation of one cache is slow or fails.</summary>
 internal sealed class CacheGuard
 {
-    /// <summary>The end of the keys that are read to test a connection. They're never written.</summary>
+    /// <summary>The suffix of the keys that are read to test a connection. These keys are never written.</summary>
     public const string ProbeKey = "redis-resilience-probe";
 
     private readonly Func<string, Task<byte[]?>> _read;
@@ -88,14 +88,14 @@ internal sealed class CacheGuard
             return;
         }
 
-        // A key is pending from the start, so that HybridCache can't copy the old value back into memory. A pending tag hides every
-        // entry, so it's queued only if its eviction fails.
+        // Queue a key before removing it, so that HybridCache can't copy the old value back into memory in the meantime. Queue a tag only
+        // if its eviction fails or times out, because a queued tag makes every output cache read a miss.
         var ticket = invalidation.IsTag ? null : _queue.TryAdd(invalidation, isExplicit: true);
         var operation = Start(send);
         var timeout = _options.DeferInvalidations ? _options.CacheTimeout : Timeout.InfiniteTimeSpan;
         await operation.WaitQuietlyAsync(timeout, caller).ConfigureAwait(false);
 
-        // A ticket that is issued after the operation began could hide a failure in between, so it always leads to a replay.
+        // Always replay an invalidation that is queued after it was sent, because another write might have failed in between.
         var invalidates = ticket is not null;
         if (invalidates || !operation.IsCompletedSuccessfully)
         {

@@ -44,7 +44,7 @@ internal static class CacheRegistration
 
     private static void Resolve(IServiceProvider provider, List<ServiceDescriptor> caches)
     {
-        // The app's own factories aren't called early, because they might depend on work that it does at startup.
+        // Skip caches that are registered with a factory, because the factory might depend on the app's startup code.
         foreach (var cache in caches.Where(one => new Registration(one).Type is not null && one.ServiceKey != KeyedService.AnyKey))
         {
             _ = cache.IsKeyedService
@@ -78,7 +78,7 @@ internal static class CacheRegistration
         var keys = GetKeyRules(provider);
         if (!IsFrom(cache.GetType(), RedisCacheAssembly))
         {
-            // A decorator is protected if the cache inside it is registered too, and that one has been created by now.
+            // Don't warn about a decorator whose inner Redis cache is registered separately, because that cache is already guarded.
             if (keys.HasPrefixes && !provider.GetRequiredService<CacheGuards>().HasDistributedCache)
             {
                 WarnIfRedis(provider, typeof(IDistributedCache));
@@ -92,7 +92,7 @@ internal static class CacheRegistration
             CacheTelemetry.LogNoPrefixes(provider.GetRequiredService<CacheGuards>().Logger);
         }
 
-        // The container disposes what a factory returns, so an instance that the app owns is always wrapped.
+        // Always wrap an instance that the app owns. Otherwise, the container would dispose it as the result of this factory.
         var owned = original.Instance is null ? cache as IDisposable : null;
         return keys.HasPrefixes || owned is null
             ? new ResilientDistributedCache(cache, GetGuard(provider, key, cache), keys.IsDistributedEntry, owned)
@@ -130,7 +130,7 @@ internal static class CacheRegistration
 
     private sealed record RedisUsage(bool HasDistributedCache, bool HasOutputCache);
 
-    /// <summary>Gives keyed and unkeyed service descriptors the same shape.</summary>
+    /// <summary>Provides access to the implementation of a service descriptor, whether or not it's keyed.</summary>
     private sealed record Registration(ServiceDescriptor Descriptor)
     {
         public object? Instance => Descriptor.IsKeyedService ? Descriptor.KeyedImplementationInstance : Descriptor.ImplementationInstance;
@@ -148,7 +148,7 @@ internal static class CacheRegistration
         };
     }
 
-    /// <summary>The services that HybridCache sees, in which a Redis distributed cache needs no prefixes.</summary>
+    /// <summary>A service provider that gives HybridCache a guarded backend in place of the Redis distributed cache.</summary>
     private sealed class HybridCacheServices(IServiceProvider provider) : IKeyedServiceProvider
     {
         public object? GetService(Type serviceType) =>

@@ -29,7 +29,7 @@ internal sealed class HybridCacheBackend(IDistributedCache inner, CacheGuard gua
                 : ReadAfterWildcardAsync(key);
         }
 
-        // The cache timeout doesn't apply, because one slow read would discard every entry that has the tag.
+        // Read markers without the cache timeout. A timed-out read would make HybridCache discard every entry that has the tag.
         var read = Guard.IsBypassed || Guard.IsPending(key)
             ? Task.FromException<byte[]?>(new TimeoutException("Redis is slow or unavailable."))
             : Guard.Start(key, marker => Inner.GetAsync(marker, CancellationToken.None));

@@ -7,7 +7,7 @@ namespace RedisTopologies.Resilience.Caches;
 /// </remarks>
 internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
 {
-    /// <summary>The number of characters for which a name takes one place in the queue, so that long keys can't exhaust memory.</summary>
+    /// <summary>The number of characters that count as one queue entry. This limits the memory that long keys use.</summary>
     private const int CharactersPerPlace = 256;
 
     private readonly Dictionary<(string Name, bool IsTag), LinkedListNode<Entry>> _entries = [];
@@ -130,7 +130,7 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
 
         public long Failures { get; set; }
 
-        /// <summary>The number of failures that a successful invalidation has followed.</summary>
+        /// <summary>The value of <see cref="Failures"/> when the latest successful invalidation was sent.</summary>
         public long Repaired { get; set; }
     }
 }

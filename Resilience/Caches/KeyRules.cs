@@ -1,6 +1,6 @@
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Decides which keys are cache entries. Treating state as a cache entry could lose it, so doubtful keys aren't.</summary>
+/// <summary>Distinguishes cache entries, which can be deleted safely, from state such as sessions.</summary>
 internal sealed class KeyRules(RedisResilienceOptions options)
 {
     private readonly string[] _prefixes = [.. options.CacheKeyPrefixes.OrderByDescending(prefix => prefix.Length)];
@@ -10,7 +10,7 @@ internal sealed class KeyRules(RedisResilienceOptions options)
 
     public static bool IsTagMarker(string key) => key.StartsWith(HybridCacheBackend.MarkerPrefix, StringComparison.Ordinal);
 
-    /// <summary>A short prefix can match a tag marker or a session's key, which is a GUID. Those are excluded.</summary>
+    /// <summary>Returns whether an IDistributedCache key fails open. Tag markers and session keys (GUIDs) never do.</summary>
     public bool IsDistributedEntry(string key) =>
         MatchPrefix(key) is > 0 and var length && !IsState(key, length) && !IsTagMarker(key) && !Guid.TryParseExact(key, "D", out _);
 

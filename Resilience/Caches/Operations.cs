@@ -6,7 +6,10 @@ namespace RedisTopologies.Resilience.Caches;
 /// <summary>Waits for cache operations and classifies their outcomes.</summary>
 internal static class Operations
 {
-    /// <summary>The number of parts of a timeout. A process pause uses up only one, so it isn't mistaken for a slow server.</summary>
+    /// <summary>
+    /// The number of consecutive waits that a timeout is divided into. A process pause expires only the current wait, so it doesn't cause a
+    /// timeout.
+    /// </summary>
     private const int TimeoutParts = 3;
 
     /// <summary>How long background work waits for an operation that the client never completes.</summary>

@@ -71,7 +71,7 @@ internal sealed class OutputCacheIndex
             found = true;
         }
 
-        // A demoted primary might not have the tag. This write changes nothing, but fails there.
+        // If no entries were found, send a write that has no effect. It fails on a demoted primary, whose data might be outdated.
         await (found ? EvictBatchAsync() : database.SortedSetRemoveAsync(TagKey(tag), RedisValue.EmptyString)).ConfigureAwait(false);
         return found;
 

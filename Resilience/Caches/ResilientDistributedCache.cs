@@ -36,6 +36,12 @@ internal class ResilientDistributedCache(IDistributedCache inner, CacheGuard gua
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        if (!IsGuarded(key) && inner is IBufferDistributedCache buffered)
+        {
+            buffered.Set(key, value, options);
+            return;
+        }
+
         var copy = value.ToArray();
         Run(key, () => inner.Set(key, copy, options), write => guard.WriteAsync(write, Deletion(key), Caller.Blocking));
     }

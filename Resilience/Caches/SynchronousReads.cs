@@ -9,9 +9,10 @@ namespace RedisTopologies.Resilience.Caches;
 /// </remarks>
 internal sealed class SynchronousReads(IDistributedCache cache, TimeProvider clock)
 {
-    /// <summary>The number of replies in one sample. They must arrive within <see cref="BusySample"/>, so at 1,000 per second.</summary>
+    /// <summary>The number of replies over which the reply rate is measured.</summary>
     private const int SampleSize = 100;
 
+    /// <summary>The longest duration of a sample that counts as a high rate, which is 1,000 replies per second.</summary>
     private static readonly TimeSpan BusySample = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The time without a reply after which reads move to other threads again.</summary>

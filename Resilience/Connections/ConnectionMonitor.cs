@@ -11,7 +11,7 @@ internal sealed class ConnectionMonitor
 {
     private const string Silence = "silence", Outage = "outage", Demotion = "demotion";
 
-    /// <summary>The extra pool threads for a Sentinel failover, during which the client blocks several for each Sentinel.</summary>
+    /// <summary>The number of thread pool threads to add for Sentinel. The client blocks several threads during a failover.</summary>
     private const int SentinelThreads = 16;
 
     /// <summary>The margin for the client's clock, which advances in steps of up to 16 milliseconds.</summary>
@@ -53,7 +53,8 @@ internal sealed class ConnectionMonitor
         // A library might subscribe only once at startup, so its commands keep waiting until it has connected.
         _mayFailFast = defaults.Host is not null || multiplexer.IsConnected;
 
-        // Probes are asynchronous. If they timed out much sooner than a synchronous command, they would close its connection.
+        // Disable probes if the async timeout is much shorter than the sync timeout. A timed-out probe could otherwise close the connection
+        // while a synchronous command is still waiting.
         _probes = syncTimeout > asyncTimeout * RecoveryDefaults.DeadSocketTimeouts ? null : new(asyncTimeout);
         multiplexer.ErrorMessage += (_, error) =>
         {
@@ -101,7 +102,7 @@ internal sealed class ConnectionMonitor
         }
     }
 
-    // The client has no public property for this. Disposal clears the counters, and the last call confirms it.
+    // Detects disposal, for which the client has no public property. A disposed multiplexer has no sockets, and fails to reconfigure.
     private static bool IsDisposed(ConnectionMultiplexer multiplexer) =>
         !multiplexer.IsConnected && multiplexer.GetCounters().Interactive.SocketCount == 0
         && multiplexer.ReconfigureAsync("no connections").Exception?.InnerException is ObjectDisposedException;
@@ -161,7 +162,7 @@ internal sealed class ConnectionMonitor
         SetUnresponsive(_probes?.Advance(multiplexer, servers) ?? false);
         OverdueBy = servers is [{ IsConnected: true }] && _probes is not null ? _probes.OverdueBy : TimeSpan.Zero;
 
-        // With several servers, another one takes over from a stalled primary, so there's no reason to wait.
+        // Check for a stall only if there is a single server. With several servers, a replica replaces a stalled primary.
         _stallCheck = _isUnresponsive && servers is [{ IsConnected: true } only]
             ? _stallCheck ?? StallCheck.IsStalledAsync(only.EndPoint)
             : null;
@@ -183,7 +184,7 @@ internal sealed class ConnectionMonitor
             }
         }
 
-        // A refresh sends PING, and the client closes a connection on which that PING is denied.
+        // Skip the refresh if the server denies PING, because the client would close the connection when the refresh's PING fails.
         if (servers.Length > 1 && !_isSentinel && _probes is not { IsDeniedByServer: true })
         {
             _refresh.Advance(multiplexer, lostPrimary, _state.ShouldSearch, canHurry: _probes is { IsAnyServerSlow: false });
@@ -204,7 +205,7 @@ internal sealed class ConnectionMonitor
     /// <summary>Returns the servers for which a write has failed since the last tick because they're replicas.</summary>
     private IServer[] FindRejecting(IServer[] servers, bool lacksPrimary)
     {
-        // A handshake can cause both signs of a rejected write, so they're ignored just after one.
+        // Ignore READONLY errors and unrouted commands just after a reconnection, because the handshake can cause both.
         var isStable = !HandleReconnections(servers);
         var unrouted = Interlocked.Exchange(ref _unroutedCommands, _defaults.UnroutedCommands) != _unroutedCommands && lacksPrimary;
         return Array.FindAll(servers, server =>

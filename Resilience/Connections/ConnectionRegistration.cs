@@ -14,7 +14,7 @@ internal static class ConnectionRegistration
         services.AddHostedService(provider => provider.GetRequiredService<ConnectionHost>());
         BuildHook.Add(services, ConfigureClients);
 
-        // This covers a client from a service provider that the app builds before the host.
+        // Also wrap clients that the app resolves from its own service provider before the host is built.
         PostConfigure(services, (options, host) =>
         {
             if (options is { EndPoints.Count: > 0 } && options.Defaults is RecoveryDefaults)
@@ -35,7 +35,7 @@ internal static class ConnectionRegistration
             var isDefault = options.BacklogPolicy == placeholder && placeholder.QueueWhileDisconnected;
             options.BacklogPolicy = isDefault ? null! : options.BacklogPolicy;
 
-            // Without an endpoint, reading Defaults would permanently select the wrong provider.
+            // Skip options that have no endpoints yet. Defaults selects a provider by endpoint on first use, and caches the result.
             if (options.EndPoints.Count > 0)
             {
                 Wrap(options, host)?.HasExplicitBacklog = !isDefault;

@@ -93,7 +93,7 @@ internal sealed class Probes(TimeSpan commandTimeout)
         }
     }
 
-    // An unsampled parent isn't enough, because Aspire samples every span during development.
+    // Suppress the probes' spans with a listener. An unsampled parent isn't enough, because Aspire samples everything in development.
     private static ActivityTraceId CreateHiddenTrace()
     {
         var trace = ActivityTraceId.CreateRandom();

@@ -15,13 +15,13 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     /// <summary>The number of timeouts without a received byte after which the client closes a connection.</summary>
     public const int DeadSocketTimeouts = 4;
 
-    /// <summary>How much longer a stalled server can be silent. It's limited, because commands fail fast only after that.</summary>
+    /// <summary>The factor by which the silence timeout is extended for a stalled server.</summary>
     private const int StallFactor = 2;
 
     /// <summary>The longest expected time between a command's timeout and the client's dead-socket check.</summary>
     private static readonly TimeSpan CheckWindow = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Rejects new commands for a disconnected server. Commands that are already queued can still succeed.</summary>
+    /// <summary>A backlog policy that rejects new commands while disconnected, but keeps those that are already queued.</summary>
     private static readonly BacklogPolicy RejectNew = new() { QueueWhileDisconnected = false, AbortPendingOnConnectionFailure = false };
 
     /// <summary>When the current heartbeat last failed a command. It's null outside heartbeats.</summary>
@@ -45,14 +45,15 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     /// <summary>Gets or sets whether the backlog policy is known to be explicit, in which case unrouted commands aren't counted.</summary>
     public bool HasExplicitBacklog { get; set; }
 
-    // Aspire makes the same change for its clients, but only if it finds the plain provider, which this one hides.
+    // Preserve Aspire's default of false. Aspire applies it only to the built-in provider, which this class replaces.
     public override bool AbortOnConnectFail => (Host is null || !EndpointProviders.IsPlain(Inner)) && Inner.AbortOnConnectFail;
 
     public override TimeSpan HeartbeatInterval
     {
         get
         {
-            // The client reads this property just before it creates its heartbeat timer, which captures the execution context.
+            // Mark the current execution context as the heartbeat's. The client reads this property just before it creates the heartbeat
+            // timer, which captures the context.
             _failedAt.Value = 0;
             return Inner.HeartbeatInterval == base.HeartbeatInterval ? RecoveryState.Tick : Inner.HeartbeatInterval;
         }
@@ -66,7 +67,7 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
     {
         get
         {
-            // A failed connection attempt also creates an exception, but then reads this property instead of checking for a dead socket.
+            // Clear the failure time. The client reads this property after a failed connection attempt, which must not shorten a timeout.
             if (_failedAt.Value > 0)
             {
                 _failedAt.Value = 0;
@@ -108,8 +109,8 @@ internal abstract class RecoveryDefaults : DefaultOptionsProvider, IReconnectRet
                 return Inner.SyncTimeout;
             }
 
-            // Version 3 times out nothing behind an unanswered SELECT, because later transactions keep renewing its timestamp. Expiring
-            // every command ends that, but is safe only if no other server or multiplexer shares these defaults.
+            // Force all overdue commands to time out. StackExchange.Redis 3 doesn't time out commands that are queued behind an unanswered
+            // SELECT, because each transaction renews the SELECT's timestamp. This is safe only with one server and one multiplexer.
             var silence = ConnectionHost.GetSilenceTimeout(Host);
             if (_monitors is [var only] && only.OverdueBy > silence)
             {

@@ -16,10 +16,10 @@ internal sealed class RecoveryState(TimeSpan commandTimeout)
     /// <summary>The interval of the monitor and of the client's heartbeat, which limits how soon either can react.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The share of the command timeout for which an outage counts as a blip. It's two seconds by default.</summary>
+    /// <summary>The fraction of the command timeout after which commands fail fast in an outage. By default, that's two seconds.</summary>
     private const double BlipShare = 0.4;
 
-    /// <summary>The number of attempts before they slow down. The client logs each one, and a search can interrupt commands.</summary>
+    /// <summary>The number of attempts after which the retry and search intervals increase, to limit log noise and interruptions.</summary>
     private const int FastAttempts = 80;
 
     /// <summary>The number of steps in which the time limit of a stalled attempt grows, so that a slow handshake can finish.</summary>

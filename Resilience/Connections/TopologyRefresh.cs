@@ -2,9 +2,7 @@ using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Connections;
 
-/// <summary>
-/// Makes a client with several servers reread their roles and move its subscriptions. It doesn't do so after it closes a silent connection.
-/// </summary>
+/// <summary>Refreshes server roles and moves subscriptions, which the client doesn't do after it closes a silent connection.</summary>
 internal sealed class TopologyRefresh
 {
     /// <summary>How long a refresh waits for a missing server. The usual five seconds would also delay the client's own refresh.</summary>
@@ -24,7 +22,7 @@ internal sealed class TopologyRefresh
     {
         var missing = multiplexer.GetServers().Count(server => !server.IsConnected && server.GetCounters().Subscription.Subscriptions == 0);
 
-        // The result is false if another refresh was running, and that one might have started too early.
+        // Retry if ConfigureAsync returned false, which means that it was skipped because another refresh was in progress.
         _isDue |= isSearching || (missing > 0 && (missing, lostPrimary) != _last)
             || _running is { IsCompletedSuccessfully: true, Result: false };
         _last = (missing, lostPrimary);

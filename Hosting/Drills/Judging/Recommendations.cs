@@ -6,7 +6,7 @@ namespace RedisTopologies.Hosting.Drills.Judging;
 /// <summary>Selects the advice for an impact on users. The app to change can be one that the affected app calls.</summary>
 internal static class Recommendations
 {
-    /// <summary>Returns the cause of the exceeded budgets, with advice for the apps that are involved.</summary>
+    /// <summary>Returns the cause to report for an exceeded budget, including advice for each affected app.</summary>
     public static DrillCause ForBudgets(IReadOnlyList<AppTimeline> apps, DrillResult[] results) =>
         apps.Select(app => Get(apps, app, results.Where(IsOverBudget))).OfType<string>().ToArray() is [_, ..] advice
             ? Budgets.Exceeded with { Advice = string.Join(' ', [.. advice, ResilienceFix.Alternative, Budgets.Exceeded.Advice]) }

@@ -24,7 +24,7 @@ internal static partial class Setups
     /// <summary>The lifetime of a cache entry. It's longer than a run, so that expiration can't hide staleness.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(2);
 
-    /// <summary>The package's default cache timeout, which the alternatives use too.</summary>
+    /// <summary>The cache timeout of the compared setups. It matches the package's default.</summary>
     private const int CacheTimeoutMilliseconds = 300;
 
     public static void Add(IHostApplicationBuilder builder, Setup setup)
