@@ -32,6 +32,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private readonly ExecutionContext? _caller = ExecutionContext.Capture();
     private readonly long _start = TimeProvider.System.GetTimestamp();
     private readonly HashSet<int> _behaviors = [];
+    private readonly PoolWork _pool = new();
     private SteppedServer? _server;
     private Coverage _coverage = new(Pace.Fast);
     private ExpirationCheck _expirations = new();
@@ -56,6 +57,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         {
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
             Heap.UseSeparateCounter();
+
+            // This thread also queues work for the scenario, for example when it gives an access its turn.
+            exploration._pool.Enter();
             try
             {
                 result.SetResult(ClientHooks.Listen(() =>
@@ -73,7 +77,11 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         }
     }
 
-    public void Dispose() => _server?.Dispose();
+    public void Dispose()
+    {
+        _pool.Dispose();
+        _server?.Dispose();
+    }
 
     private static Choice[] GetChoices(Run run) => [.. run.Race?.Steps.Select(step => step.Choice) ?? []];
 
@@ -150,8 +158,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             var search = new DepthFirstSearch(options.Reduces);
             for (var hasNext = true; hasNext;)
             {
+                // After a failure, a divergence doesn't end the search. Otherwise, timing would decide which failure is reported.
                 if (IsOverBudget || _coverage.HasLongRun || _coverage.Runs >= lastRun || Elapsed > deadline
-                    || (_divergence is not null && !ignoresDivergence))
+                    || (_divergence is not null && !ignoresDivergence && failures.Count == 0))
                 {
                     return (failures.MinBy(GetLength), false);
                 }
@@ -211,7 +220,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             _server = new SteppedServer();
         }
 
-        using var run = new Run(_server, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
+        using var run = new Run(_server, _pool, effective, pace, isTraced ? scenario.Method.Module.Assembly : null, cancellationToken);
         run.Execute(Start, schedule, maxFaults, needsThreads: _hasSynchronousActor || schedule is FixedSchedule, _behaviors);
         _hasSynchronousActor |= run.Race is { HasSynchronousActor: true };
         _divergence ??= run.HasLateCall || run.NeededPace.Quiet > pace.Quiet
@@ -224,8 +233,13 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
     private Task Start(ExplorerRun run)
     {
         Task? started = null;
-        ExecutionContext.Run(
-            _caller ?? ExecutionContext.Capture()!, _ => started = Task.Run(() => scenario(run), CancellationToken.None), state: null);
+        void StartInContext(object? state)
+        {
+            _pool.Enter();
+            started = Task.Run(() => scenario(run), CancellationToken.None);
+        }
+
+        ExecutionContext.Run(_caller ?? ExecutionContext.Capture()!, StartInContext, state: null);
         return started!;
     }
 
@@ -256,7 +270,9 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
         var summary = text is null
             ? $"The exploration passed. The search was complete after {CountRuns()}."
             : $"The exploration is inconclusive after {CountRuns()}. {text}";
-        return new(outcome, _coverage.Runs, _coverage.Warnings, string.Join('\n', _coverage.Warnings.Prepend(summary)));
+        const string untracked = "The explorer stopped waiting for some tasks on the thread pool, so it may have missed their commands.";
+        IReadOnlyList<string> warnings = _pool.HasAbandonedWork ? [.. _coverage.Warnings, untracked] : _coverage.Warnings;
+        return new(outcome, _coverage.Runs, warnings, string.Join('\n', warnings.Prepend(summary)));
     }
 
     private ExplorationResult Fail(Run run, bool isRepeatable)

@@ -20,7 +20,8 @@ public sealed class PlantedTests
         var passed = await Planted.ExploreAsync(name, isFixed: true);
 
         Assert.Equal((ExplorationOutcome.Failed, token), (found.Result.Outcome, found.Result.Token));
-        Assert.All([text, "Planted.cs:", $"Replay = \"{token}\""], term => Assert.Contains(term, found.Message));
+        Assert.All(
+            [text, "Planted.cs:", $"Replay = \"{token}\""], term => Assert.True(found.Message.Contains(term), found.Message));
         Assert.Equal((ExplorationOutcome.Failed, token, 1), (replayed.Result.Outcome, replayed.Result.Token, replayed.Result.Runs));
         Assert.Equal((true, runs), (passed.IsComplete, passed.Runs));
     }

@@ -14,6 +14,7 @@ internal static class ClientHooks
     private static readonly ConcurrentDictionary<int, Client> Clients = [];
     private static readonly Lock Gate = new();
     private static ActivityListener? _listener;
+    private static IDisposable? _poolListener;
     private static int _explorations;
 
     static ClientHooks() => DefaultOptionsProvider.AddProvider(new Defaults());
@@ -22,7 +23,7 @@ internal static class ClientHooks
 
     public static void Remove(Client client) => Clients.TryRemove(new(client.Endpoint.Port, client));
 
-    /// <summary>Runs an exploration with a listener for RedisLib's activities. Concurrent explorations share one listener.</summary>
+    /// <summary>Runs an exploration with listeners for RedisLib and the thread pool. Concurrent explorations share them.</summary>
     public static T Listen<T>(Func<T> explore)
     {
         lock (Gate)
@@ -31,6 +32,7 @@ internal static class ClientHooks
             {
                 ActivitySource.AddActivityListener(
                     _listener = new() { ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName, Sample = Sample });
+                _poolListener = PoolWork.Listen();
             }
         }
 
@@ -42,7 +44,11 @@ internal static class ClientHooks
         {
             lock (Gate)
             {
-                (--_explorations == 0 ? _listener : null)?.Dispose();
+                if (--_explorations == 0)
+                {
+                    _listener!.Dispose();
+                    _poolListener!.Dispose();
+                }
             }
         }
     }

@@ -35,14 +35,16 @@ internal sealed class Run : IDisposable
 
     /// <summary>Initializes a new instance.</summary>
     /// <param name="server">An empty server.</param>
+    /// <param name="pool">The work that the exploration has on the thread pool.</param>
     /// <param name="options">The faults and the timeouts.</param>
     /// <param name="pace">How long to wait for background work.</param>
     /// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>
     /// <param name="cancellationToken">A token to cancel the run.</param>
-    public Run(SteppedServer server, ExplorerOptions options, Pace pace, Assembly? traced, CancellationToken cancellationToken)
+    public Run(
+        SteppedServer server, PoolWork pool, ExplorerOptions options, Pace pace, Assembly? traced, CancellationToken cancellationToken)
     {
         (_server, _options, _traced, _proxy) = (server, options, traced, new Proxy(server));
-        _waiter = new Waiter(_proxy, pace, options.HangTimeout, cancellationToken);
+        _waiter = new Waiter(_proxy, pool, pace, options.HangTimeout, cancellationToken);
     }
 
     /// <summary>Gets the race, or null if the scenario failed before it.</summary>
@@ -60,7 +62,7 @@ internal sealed class Run : IDisposable
 
     /// <summary>Gets the fastest pace that waits long enough for the background work in this run.</summary>
     public Pace NeededPace => _waiter.HasSeenLateWork || Race is { HasLateHandler: true } ? Pace.Slow
-        : Race is { HasBackgroundStep: true } ? Pace.Careful
+        : _waiter.HasSeenQueuedWork || Race is { HasBackgroundStep: true } ? Pace.Careful
         : Pace.Fast;
 
     /// <summary>Gets the actors that used the same client, or an empty list if there are none.</summary>
@@ -131,6 +133,11 @@ internal sealed class Run : IDisposable
         _waiter.Flush(client => !client.Calls.IsEmpty);
         (Race, _isRacing) = (new Race(actors, _server, _proxy, _waiter, _options), true);
         Race.Run(schedule, maxFaults, needsThreads);
+        if (!Race.IsTooLong)
+        {
+            _waiter.WatchForQueuedWork(actors);
+        }
+
         var known = behaviors.Count;
         behaviors.UnionWith(Race.Actors.Select(Race.GetBehavior));
         if (behaviors.Count > known)

@@ -4,16 +4,23 @@ namespace RedisTopologies.Testing.Exploring.Running;
 
 /// <summary>Waits until the code under test can't make progress without another step.</summary>
 /// <remarks>
-/// An actor that awaits each command needs no timing: after a reply, it either sends a command, declares an access, or finishes. A period
-/// of quiet is needed only for background work. Nothing here depends on the rest of the process being idle.
+/// An actor that awaits each command needs no timing: after a reply, it either sends a command, declares an access, or finishes. Work
+/// that it queues is tracked by <see cref="PoolWork"/>. A period of quiet covers the remaining background work, such as that of timers.
+/// Nothing here depends on the rest of the process being idle.
 /// </remarks>
-internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, CancellationToken cancellationToken)
+internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan hangTimeout, CancellationToken cancellationToken)
 {
     /// <summary>
     /// The maximum time that one poll counts toward a timeout. This prevents timeouts while a debugger is paused or the machine is busy.
     /// </summary>
     /// <remarks>It must exceed an idle poll, which lasts until the next timer tick. On Windows, that takes up to 16 ms.</remarks>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(OperatingSystem.IsWindows() ? 20 : 10);
+
+    /// <summary>The time to wait for the exploration's work items before they're abandoned.</summary>
+    private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Gets a value indicating whether an actor's queued work sent a command or declared an access after the race.</summary>
+    public bool HasSeenQueuedWork { get; private set; }
 
     /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
     public bool HasSeenLateWork { get; private set; }
@@ -100,7 +107,13 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         {
             var calls = client.Calls.Count;
             proxy.Listen(client, isListening: true);
-            Until(client.FlushAsync(), hangTimeout, () => client.IsWaiting);
+            if (calls > 0)
+            {
+                // A call is recorded before its command is written, so let the caller finish first.
+                WaitForPool(() => client.IsWaiting);
+            }
+
+            Until(client.IsWaiting ? Task.CompletedTask : client.FlushAsync(), hangTimeout, () => client.IsWaiting);
             canFlush &= client.CanFlush;
 
             // Discard the remaining calls, which didn't produce a step.
@@ -110,6 +123,16 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         }
 
         return canFlush;
+    }
+
+    /// <summary>Detects work that is still queued after a race at the fast pace. Other paces wait for such work after each step.</summary>
+    public void WatchForQueuedWork(IReadOnlyList<Actor> actors)
+    {
+        if (pace == Pace.Fast)
+        {
+            WaitForPool();
+            HasSeenQueuedWork = !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => !actor.IsStopped && CountWaiting(actor) > 0);
+        }
     }
 
     /// <summary>Waits briefly after a race to detect delayed background work.</summary>
@@ -137,7 +160,23 @@ internal sealed class Waiter(Proxy proxy, Pace pace, TimeSpan hangTimeout, Cance
         var signals = proxy.Signals;
         Flush(client => client.Users.Count > 0 || client.Channels.Count > 0);
         Until(Task.Run(() => { }, CancellationToken.None), hangTimeout);
+        WaitForPool();
+        Flush(client => !client.Calls.IsEmpty && client.CanFlush);
         Until(() => signals != proxy.Signals, time);
         return signals == proxy.Signals && !actors.Any(actor => actor.IsRunning);
+    }
+
+    /// <summary>Serves the clients until the exploration's work items have returned or are blocked, or a condition is true.</summary>
+    private void WaitForPool(Func<bool>? condition = null)
+    {
+        pool.OnReturned = proxy.Wake;
+        if (!Until(() => pool.IsIdle || condition?.Invoke() == true, PoolTimeout))
+        {
+            // Exclude this wait from the caller's timeout, so that an actor doesn't appear to hang.
+            Waited -= PoolTimeout;
+            pool.Abandon();
+        }
+
+        pool.OnReturned = null;
     }
 }

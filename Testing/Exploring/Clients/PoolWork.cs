@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Tracing;
+
+namespace RedisTopologies.Testing.Exploring.Clients;
+
+/// <summary>Tracks the thread pool work items of one exploration, from the time that they're queued until they return.</summary>
+/// <remarks>
+/// On a busy machine, a queued task can take longer to start than the scheduler's period of quiet. Without this class, the scheduler would
+/// choose a step before the task had sent its command, and would miss the orders in which that command comes first.
+/// </remarks>
+internal sealed class PoolWork : IDisposable
+{
+    /// <summary>The number of calls to <see cref="Abandon"/> after which tracking stops.</summary>
+    private const int MaxAbandonments = 3;
+
+    private static readonly AsyncLocal<PoolWork?> Ambient = new(OnContextChanged);
+
+    /// <summary>Maps the ID of each work item that hasn't started to its owner.</summary>
+    /// <remarks>The ID is the item's hash code, so an object that is in the queue twice is counted once.</remarks>
+    private static readonly ConcurrentDictionary<long, PoolWork> Owners = [];
+
+    private readonly ConcurrentDictionary<Thread, bool> _threads = [];
+    private int _queued;
+    private int _started;
+    private int _abandonments;
+    private volatile Action? _onReturned;
+    private volatile bool _isStopped;
+
+    /// <summary>Gets a value indicating whether any work items have been abandoned.</summary>
+    public bool HasAbandonedWork => _abandonments > 0;
+
+    /// <summary>Gets or sets the callback that runs when a pool thread stops executing the exploration's code.</summary>
+    public Action? OnReturned { get => _onReturned; set => _onReturned = value; }
+
+    /// <summary>Gets a value indicating whether every work item has returned or is blocked. It's true once tracking stops.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            // Read the queued count last, because an item can queue another and return while the threads are being checked.
+            var started = Volatile.Read(ref _started);
+            return _isStopped || (!_threads.Any(thread => IsRunning(thread.Key)) && started == Volatile.Read(ref _queued));
+        }
+    }
+
+    /// <summary>Starts receiving the thread pool's events for all instances, until the result is disposed.</summary>
+    public static IDisposable Listen() => new Listener();
+
+    /// <summary>Tracks the work that is queued from the current execution context, directly or by other work items.</summary>
+    public void Enter() => Ambient.Value = this;
+
+    /// <summary>Forgets the current work items. If that happens repeatedly, tracking stops.</summary>
+    /// <remarks>
+    /// Some work never ends. The pool also raises no event for a task that <see cref="Task.Wait()"/> runs inline, and the end of an item
+    /// isn't reported if the item has an execution context from outside the exploration.
+    /// </remarks>
+    public void Abandon()
+    {
+        _isStopped |= ++_abandonments == MaxAbandonments;
+        Forget();
+    }
+
+    public void Dispose()
+    {
+        _isStopped = true;
+        Forget();
+    }
+
+    private static bool IsRunning(Thread thread) => thread.IsAlive && !thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
+
+    private static void OnContextChanged(AsyncLocalValueChangedArgs<PoolWork?> change)
+    {
+        if (Thread.CurrentThread is { IsThreadPoolThread: true } thread)
+        {
+            // Unlike TryAdd, GetOrAdd takes no lock if the thread is known. A thread that waits for a lock would appear to be idle.
+            change.CurrentValue?._threads.GetOrAdd(thread, value: true);
+            change.PreviousValue?._threads.TryRemove(thread, out _);
+            change.PreviousValue?._onReturned?.Invoke();
+        }
+    }
+
+    private static void OnQueued(long id)
+    {
+        if (Ambient.Value is { _isStopped: false } owner && Owners.TryAdd(id, owner))
+        {
+            Interlocked.Increment(ref owner._queued);
+        }
+    }
+
+    private static void OnStarting(long id)
+    {
+        if (Owners.TryRemove(id, out var owner))
+        {
+            // The pool resets the thread's execution context when the item returns, which calls OnContextChanged again.
+            owner.Enter();
+            Interlocked.Increment(ref owner._started);
+        }
+    }
+
+    private void Forget()
+    {
+        _threads.Clear();
+        foreach (var item in Owners)
+        {
+            if (item.Value == this && Owners.TryRemove(item))
+            {
+                Interlocked.Increment(ref _started);
+            }
+        }
+    }
+
+    /// <summary>Receives the runtime's events synchronously, on the thread that queues or starts a work item.</summary>
+    private sealed class Listener : EventListener
+    {
+        private const EventKeywords ThreadPoolKeyword = (EventKeywords)2;
+
+        protected override void OnEventSourceCreated(EventSource eventSource)
+        {
+            if (eventSource.Name == "System.Diagnostics.Eventing.FrameworkEventSource")
+            {
+                EnableEvents(eventSource, EventLevel.Verbose, ThreadPoolKeyword);
+            }
+        }
+
+        protected override void OnEventWritten(EventWrittenEventArgs eventData)
+        {
+            switch (eventData)
+            {
+                case { EventName: "ThreadPoolEnqueueWork", Payload: [long id] }:
+                    OnQueued(id);
+                    break;
+                case { EventName: "ThreadPoolDequeueWork", Payload: [long id] }:
+                    OnStarting(id);
+                    break;
+            }
+        }
+    }
+}
