@@ -71,7 +71,7 @@ internal sealed class OutputCacheIndex
             found = true;
         }
 
-        // If no entries were found, send a write that has no effect. It fails on a demoted primary, whose data might be outdated.
+        // If the tag has no entries, send a no-op write to verify that the server is still the primary. A replica could be out of date.
         await (found ? EvictBatchAsync() : database.SortedSetRemoveAsync(TagKey(tag), RedisValue.EmptyString)).ConfigureAwait(false);
         return found;
 

@@ -102,7 +102,7 @@ internal sealed class ConnectionMonitor
         }
     }
 
-    // Detects disposal, for which the client has no public property. A disposed multiplexer has no sockets, and fails to reconfigure.
+    // Infer disposal from the socket count and a failed reconfiguration, because the client has no public IsDisposed property.
     private static bool IsDisposed(ConnectionMultiplexer multiplexer) =>
         !multiplexer.IsConnected && multiplexer.GetCounters().Interactive.SocketCount == 0
         && multiplexer.ReconfigureAsync("no connections").Exception?.InnerException is ObjectDisposedException;

@@ -58,7 +58,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
             Heap.UseSeparateCounter();
 
-            // This thread also queues work for the scenario, for example when it gives an access its turn.
+            // Track the work that the scheduler's thread queues, such as the continuation of AccessAsync.
             exploration._pool.Enter();
             try
             {
@@ -158,7 +158,7 @@ internal sealed class Exploration(Func<ExplorerRun, Task> scenario, ExplorerOpti
             var search = new DepthFirstSearch(options.Reduces);
             for (var hasNext = true; hasNext;)
             {
-                // After a failure, a divergence doesn't end the search. Otherwise, timing would decide which failure is reported.
+                // Ignore divergence while looking for a shorter failure, so that the reported trace doesn't depend on timing.
                 if (IsOverBudget || _coverage.HasLongRun || _coverage.Runs >= lastRun || Elapsed > deadline
                     || (_divergence is not null && !ignoresDivergence && failures.Count == 0))
                 {

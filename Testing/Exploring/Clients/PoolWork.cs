@@ -49,7 +49,7 @@ internal sealed class PoolWork : IDisposable
     /// <summary>Tracks the work that is queued from the current execution context, directly or by other work items.</summary>
     public void Enter() => Ambient.Value = this;
 
-    /// <summary>Forgets the current work items. If that happens repeatedly, tracking stops.</summary>
+    /// <summary>Stops tracking the pending work items. After <see cref="MaxAbandonments"/> calls, new items are ignored too.</summary>
     /// <remarks>
     /// Some work never ends. The pool also raises no event for a task that <see cref="Task.Wait()"/> runs inline, and the end of an item
     /// isn't reported if the item has an execution context from outside the exploration.
@@ -72,7 +72,7 @@ internal sealed class PoolWork : IDisposable
     {
         if (Thread.CurrentThread is { IsThreadPoolThread: true } thread)
         {
-            // Unlike TryAdd, GetOrAdd takes no lock if the thread is known. A thread that waits for a lock would appear to be idle.
+            // Use GetOrAdd, which doesn't lock for an existing key. A thread that waits for a lock would appear to be idle.
             change.CurrentValue?._threads.GetOrAdd(thread, value: true);
             change.PreviousValue?._threads.TryRemove(thread, out _);
             change.PreviousValue?._onReturned?.Invoke();
@@ -91,7 +91,7 @@ internal sealed class PoolWork : IDisposable
     {
         if (Owners.TryRemove(id, out var owner))
         {
-            // The pool resets the thread's execution context when the item returns, which calls OnContextChanged again.
+            // Mark this thread as running. OnContextChanged removes the mark when the pool resets the thread's execution context.
             owner.Enter();
             Interlocked.Increment(ref owner._started);
         }

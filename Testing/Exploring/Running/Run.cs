@@ -35,7 +35,7 @@ internal sealed class Run : IDisposable
 
     /// <summary>Initializes a new instance.</summary>
     /// <param name="server">An empty server.</param>
-    /// <param name="pool">The work that the exploration has on the thread pool.</param>
+    /// <param name="pool">The tracker for the exploration's thread pool work items.</param>
     /// <param name="options">The faults and the timeouts.</param>
     /// <param name="pace">How long to wait for background work.</param>
     /// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>

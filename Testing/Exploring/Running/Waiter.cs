@@ -109,7 +109,7 @@ internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan han
             proxy.Listen(client, isListening: true);
             if (calls > 0)
             {
-                // A call is recorded before its command is written, so let the caller finish first.
+                // Wait for the calling threads to write their commands. Otherwise, the PING could be sent before those commands.
                 WaitForPool(() => client.IsWaiting);
             }
 
