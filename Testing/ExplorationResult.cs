@@ -11,7 +11,7 @@ public enum ExplorationOutcome
     /// <summary>A run failed.</summary>
     Failed,
 
-    /// <summary>The search reached a limit, or only one run was replayed.</summary>
+    /// <summary>The search reached a limit, abandoned a waiting actor, skipped orders, or replayed only one run.</summary>
     Incomplete,
 
     /// <summary>The actors sent different commands when the same steps were repeated.</summary>
@@ -20,7 +20,7 @@ public enum ExplorationOutcome
     /// <summary>An actor shared no key or declared state with the other actors, so there was nothing to reorder.</summary>
     NoSharedState,
 
-    /// <summary>Several actors used one connection, whose commands can't be reordered.</summary>
+    /// <summary>Some commands couldn't be reordered on a connection that several actors used.</summary>
     SharedConnection,
 }
 

@@ -54,7 +54,7 @@ public sealed record ExplorerOptions
 
     /// <summary>
     /// Gets the maximum time by which <see cref="ExplorerFaults.Expiration"/> advances the server's clock. Keys with a longer TTL don't
-    /// expire. The default is 1 minute.
+    /// expire, and the result has a warning. The default is 1 minute.
     /// </summary>
     public TimeSpan MaxPause { get; init => field = Positive(value, nameof(MaxPause)); } = TimeSpan.FromMinutes(1);
 
@@ -72,7 +72,13 @@ public sealed record ExplorerOptions
 
     /// <summary>Gets the token of a run to replay, or <see langword="null"/> to search all runs.</summary>
     /// <exception cref="FormatException">The value isn't a token.</exception>
-    public string? Replay { get; init => field = value is null ? null : Choice.Format(Choice.Parse(value)); }
+    public string? Replay { get; init => field = value is null ? null : $"{ReplayToken.Parse(value)}"; }
+
+    /// <summary>
+    /// Gets the callback that receives the text of a result that has warnings or is inconclusive, unless the result is thrown. The default
+    /// is <see langword="null"/>, which writes the text to the output of the test run.
+    /// </summary>
+    public Action<string>? Output { get; init; }
 
     /// <summary>Gets a value indicating whether equivalent orders are skipped. Tests turn this off to check the reduction.</summary>
     internal bool Reduces { get; init; } = true;

@@ -11,17 +11,20 @@ public sealed class ExplorerRun
 
     internal ExplorerRun(Run run) => _run = run;
 
-    /// <summary>
-    /// Connects a new StackExchange.Redis client, which is closed when the run ends. Use a separate client for each actor.
-    /// </summary>
+    /// <summary>Gets a clock that the explorer controls. Its delays take no real time, and keys expire according to it.</summary>
+    /// <remarks>The end of a delay is a step, which is tried before and after the steps of the other actors.</remarks>
+    public TimeProvider TimeProvider => _run.GetClock();
+
+    /// <summary>Connects a new StackExchange.Redis client, which is closed when the run ends.</summary>
+    /// <remarks>A client represents one instance of an app. Actors can share it, and then crash together.</remarks>
     public async Task<IConnectionMultiplexer> ConnectAsync() =>
         await ConnectionMultiplexer.ConnectAsync(CreateConnectionString()).ConfigureAwait(false);
 
-    /// <summary>Creates a connection string for a library that creates its own client. Use a separate one for each actor.</summary>
+    /// <summary>Creates a connection string for a library that creates its own client. Actors can share that client.</summary>
     /// <remarks>StackExchange.Redis clients that use the string are closed when the run ends.</remarks>
     public string CreateConnectionString() => $"{_run.CreateClient().Endpoint}";
 
-    /// <summary>Creates the options for a RedisLib connection. Use a separate connection for each actor, and dispose it.</summary>
+    /// <summary>Creates the options for a RedisLib connection. Dispose the connection, for example with <see cref="Own"/>.</summary>
     public RedisOptions CreateOptions() => _run.CreateClient().Options;
 
     /// <summary>Registers an object to be disposed when the run ends. Objects are disposed in reverse order.</summary>
@@ -36,10 +39,21 @@ public sealed class ExplorerRun
         return value;
     }
 
+    /// <summary>Adds a check that runs after the race in every run, including those in which an actor failed or crashed.</summary>
+    /// <param name="invariant">
+    /// A callback that throws if the data is wrong. It receives a new client, because the clients of a crashed actor can't be used.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The race has already started.</exception>
+    public void AddInvariant(Func<IConnectionMultiplexer, Task> invariant)
+    {
+        ArgumentNullException.ThrowIfNull(invariant);
+        _run.AddInvariant(async () => await invariant(await ConnectAsync().ConfigureAwait(false)).ConfigureAwait(false));
+    }
+
     /// <summary>Runs the actors in the order that the explorer chooses, and returns if all of them succeed.</summary>
     /// <remarks>
     /// If a fault makes an actor fail, the run ends without returning to the scenario. To check those runs too, call
-    /// <see cref="TryRaceAsync"/> instead. Any other exception in an actor fails the exploration.
+    /// <see cref="AddInvariant"/> first, or use <see cref="TryRaceAsync"/>. Any other exception in an actor fails the exploration.
     /// </remarks>
     /// <param name="actors">From 1 to 8 operations, which traces call A, B, and so on.</param>
     /// <exception cref="InvalidOperationException">The run already had a race.</exception>

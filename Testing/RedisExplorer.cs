@@ -1,4 +1,5 @@
 using RedisTopologies.Testing.Exploring;
+using RedisTopologies.Testing.Exploring.Verdicts;
 
 namespace RedisTopologies.Testing;
 
@@ -12,7 +13,7 @@ public static class RedisExplorer
     /// </param>
     /// <param name="options">The faults and limits, or <see langword="null"/> for the defaults.</param>
     /// <param name="cancellationToken">A token to cancel the exploration.</param>
-    /// <returns>The result of a search that found no failure.</returns>
+    /// <returns>The result of a search that found no failure. Its warnings are written to <see cref="ExplorerOptions.Output"/>.</returns>
     /// <exception cref="ExplorationException">A run failed, or the search is inconclusive.</exception>
     /// <exception cref="InvalidOperationException">The scenario uses its <see cref="ExplorerRun"/> incorrectly.</exception>
     public static async Task<ExplorationResult> ExploreAsync(
@@ -21,8 +22,16 @@ public static class RedisExplorer
         ArgumentNullException.ThrowIfNull(scenario);
         options ??= new();
         var result = await Exploration.RunAsync(scenario, options, cancellationToken).ConfigureAwait(false);
-        return result.IsComplete || (options.AllowInconclusive && result.Outcome != ExplorationOutcome.Failed)
-            ? result
-            : throw new ExplorationException(result);
+        if (!result.IsComplete && (!options.AllowInconclusive || result.Outcome == ExplorationOutcome.Failed))
+        {
+            throw new ExplorationException(result);
+        }
+
+        if (!result.IsComplete || result.Warnings.Count > 0)
+        {
+            (options.Output ?? TestOutput.Write)($"{TestOutput.GetName(scenario.Method)}: {result}");
+        }
+
+        return result;
     }
 }

@@ -82,7 +82,7 @@ public sealed class CallStyleTests
             },
             NoFaults);
 
-        Assert.Contains("polled", Assert.Single(result.Warnings));
+        Assert.Contains("polled", $"{result}");
     }
 
     [Theory]
@@ -126,13 +126,11 @@ public sealed class CallStyleTests
             }
         }
 
-        var result = await RedisExplorer.ExploreAsync(async run =>
+        await Explore.PassesAsync(async run =>
         {
             var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
             await run.TryRaceAsync(() => WorkAsync(a, "a"), () => WorkAsync(b, "b"));
         });
-
-        Assert.DoesNotContain(result.Warnings, warning => warning.Contains("didn't finish", StringComparison.Ordinal));
     }
 
     [Fact]

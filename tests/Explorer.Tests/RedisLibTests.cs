@@ -35,6 +35,15 @@ public sealed class RedisLibTests
         await run.TryRaceAsync(() => WorkAsync(a), () => WorkAsync(b));
     });
 
+    [Fact]
+    public Task Actors_can_share_a_connection() => Explore.BugAndFixAsync(async (run, isFixed) =>
+    {
+        var cache = await CreateAsync<IDistributedCache>(run);
+        async Task AddAsync() => await cache.SetStringAsync("key", isFixed ? "xx" : await cache.GetStringAsync("key") + "x");
+        await run.RaceAsync(AddAsync, AddAsync);
+        Assert.Equal("xx", await cache.GetStringAsync("key"));
+    });
+
     [Theory]
     [InlineData("get")]
     [InlineData("refresh")]

@@ -21,6 +21,13 @@ public sealed class ReductionTests
         (db, key, _) => db.ExecuteAsync("XGROUP", "CREATECONSUMER", "s", "g", key),
         async (db, key, value) =>
         {
+            var batch = db.CreateBatch();
+            var replies = Task.WhenAll(batch.ExecuteAsync("APPEND", "x", value), batch.ExecuteAsync("GET", key));
+            batch.Execute();
+            return (await replies)[1];
+        },
+        async (db, key, value) =>
+        {
             var transaction = db.CreateTransaction();
             transaction.AddCondition(Condition.KeyNotExists(key));
             _ = transaction.StringAppendAsync("y", value);
@@ -29,30 +36,42 @@ public sealed class ReductionTests
     ];
 
     [Theory]
-    [InlineData(ExplorerFaults.None, 24)]
-    [InlineData(ExplorerFaults.All, 3)]
-    public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs)
+    [InlineData(ExplorerFaults.None, 24, false)]
+    [InlineData(ExplorerFaults.All, 3, false)]
+    [InlineData(ExplorerFaults.None, 12, true)]
+    [InlineData(ExplorerFaults.All, 3, true)]
+    public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs, bool shares)
     {
         for (var seed = 0; seed < programs; seed++)
         {
             var random = new Random(seed + (int)faults);
             (int, string)[][] program = [.. Enumerable.Range(0, 2).Select(_ => Enumerable.Range(0, 2)
                 .Select(_ => (random.Next(Operations.Length), random.Next(2) == 0 ? "x" : "y")).ToArray())];
-            await AssertSameOutcomesAsync(program, faults);
+            await AssertSameOutcomesAsync(program, faults, shares);
         }
     }
 
-    [Fact]
-    public Task Each_operation_has_the_same_outcomes_against_itself() => Task.WhenAll(
-        Operations.Select((_, index) => AssertSameOutcomesAsync([[(index, "x")], [(index, "x")]], ExplorerFaults.Crash)));
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Each_operation_has_the_same_outcomes_against_itself(bool shares) => Task.WhenAll(
+        Operations.Select((_, index) => AssertSameOutcomesAsync([[(index, "x")], [(index, "x")]], ExplorerFaults.Crash, shares)));
 
-    private static async Task AssertSameOutcomesAsync((int Operation, string Key)[][] program, ExplorerFaults faults)
+    private static async Task AssertSameOutcomesAsync((int Operation, string Key)[][] program, ExplorerFaults faults, bool shares)
     {
-        var options = new ExplorerOptions { Faults = faults, CheckExpirations = false, AllowInconclusive = true };
-        Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }), await GetOutcomesAsync(program, options));
+        var options = new ExplorerOptions { Faults = faults, CheckExpirations = false, AllowInconclusive = true, Output = _ => { } };
+        var reduced = await GetOutcomesAsync(program, options, shares);
+        Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }, shares), reduced);
+
+        // Separate connections have the same outcomes, except that they can interrupt a conditional transaction, the last operation.
+        if (shares && faults == ExplorerFaults.None && program.SelectMany(steps => steps).All(step => step.Operation < Operations.Length - 1))
+        {
+            Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }, shares: false), reduced);
+        }
     }
 
-    private static async Task<SortedSet<string>> GetOutcomesAsync((int Operation, string Key)[][] program, ExplorerOptions options)
+    private static async Task<SortedSet<string>> GetOutcomesAsync(
+        (int Operation, string Key)[][] program, ExplorerOptions options, bool shares)
     {
         SortedSet<string> outcomes = new(StringComparer.Ordinal);
         var result = await RedisExplorer.ExploreAsync(
@@ -65,7 +84,7 @@ public sealed class ReductionTests
                 {
                     foreach (var (operation, key) in program[actor])
                     {
-                        var reply = await Operations[operation](clients[actor], key, $"{actor}");
+                        var reply = await Operations[operation](clients[shares ? 0 : actor], key, $"{actor}");
                         seen[actor] += reply.IsNull ? "nil;" : $"{reply};";
                     }
                 }

@@ -16,11 +16,14 @@ public sealed class SearchTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, false)]
-    [InlineData(2, false)]
-    [InlineData(1, true)]
-    public void The_reduced_search_reaches_every_outcome(int maxFaults, bool hasRandomKeys)
+    [InlineData(0, int.MaxValue, false)]
+    [InlineData(1, int.MaxValue, false)]
+    [InlineData(2, int.MaxValue, false)]
+    [InlineData(2, int.MaxValue, true)]
+    [InlineData(1, 1, false)]
+    [InlineData(0, 2, false)]
+    [InlineData(1, 5, true)]
+    public void The_reduced_search_reaches_every_outcome(int maxFaults, int runsPerKeyName, bool hidesFaults)
     {
         var (reduced, all) = (0, 0);
         for (var seed = 0; seed < 60; seed++)
@@ -35,10 +38,14 @@ public sealed class SearchTests
             var search = new DepthFirstSearch();
             do
             {
-                var model = new Model(program, maxFaults, hasRandomKeys ? $"{actual.Count}:" : string.Empty);
+                var model = new Model(program, maxFaults, $"{actual.Count / runsPerKeyName}:");
                 while (model.Offers is [_, ..] offers)
                 {
-                    search.Record(model.Take(search.Choose(offers)));
+                    var choice = search.Choose(
+                        [.. offers.Select(offer => hidesFaults && offer.IsFault ? Choice.WithUnknownFault(offer.Actor) : offer).Distinct()]);
+                    search.Record(model.Take(hidesFaults && choice.IsFault
+                        ? search.ChooseFault([.. offers.Where(offer => offer.IsFault && offer.Actor == choice.Actor)])
+                        : choice));
                 }
 
                 actual.Add(model.Outcome);
@@ -55,7 +62,8 @@ public sealed class SearchTests
     [Theory]
     [InlineData("A.B.A-drop-reply")]
     [InlineData("H-failover3.M12.B-eviction12")]
-    public void A_token_round_trips(string token) => Assert.Equal(token, Choice.Format(Choice.Parse($" \"{token}\"\r\n")));
+    [InlineData("shared:locks:A.B")]
+    public void A_token_round_trips(string token) => Assert.Equal(token, ReplayToken.Parse($" \"{token}\"\r\n").ToString());
 
     [Theory]
     [InlineData("a")]

@@ -9,15 +9,34 @@ public sealed class VerdictTests
     [Fact]
     public async Task Correct_code_passes_with_a_plain_assertion_and_the_result_says_what_was_skipped()
     {
-        var result = await RedisExplorer.ExploreAsync(async run =>
+        List<string> output = [];
+        var result = await RedisExplorer.ExploreAsync(
+            async run =>
+            {
+                var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+                await run.RaceAsync(() => a.SetAddAsync("basket", "book"), () => b.SetAddAsync("basket", "pen"));
+                Assert.Equal(2, await a.SetLengthAsync("basket"));
+            },
+            new() { Output = output.Add });
+
+        Assert.Matches(@"^VerdictTests\.Correct_code\w+: .*18 runs, but.*\n- In 12 of the runs.*AddInvariant", Assert.Single(output));
+        Assert.Contains("TryRaceAsync", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
+    public async Task An_invariant_is_checked_in_every_run_while_the_code_after_the_race_is_still_skipped()
+    {
+        var (runs, invariants, assertions) = (0, 0, 0);
+        await Explore.PassesAsync(async run =>
         {
-            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
-            await run.RaceAsync(() => a.SetAddAsync("basket", "book"), () => b.SetAddAsync("basket", "pen"));
-            Assert.Equal(2, await a.SetLengthAsync("basket"));
+            var db = await run.OpenAsync();
+            runs++;
+            run.AddInvariant(async redis => invariants += (int)await redis.GetDatabase().StringIncrementAsync("checks"));
+            await run.RaceAsync(() => db.StringIncrementAsync("n"));
+            assertions++;
         });
 
-        Assert.Contains("complete after 18 runs", $"{result}");
-        Assert.Contains("TryRaceAsync", Assert.Single(result.Warnings));
+        Assert.Equal((runs, runs - 4), (invariants, assertions));
     }
 
     [Theory]
@@ -28,14 +47,13 @@ public sealed class VerdictTests
     [InlineData("random", ExplorationOutcome.NotDeterministic, "instead of")]
     [InlineData("always throws", ExplorationOutcome.Incomplete, "Actor B never succeeded")]
     [InlineData("separate keys", ExplorationOutcome.NoSharedState, "Actors A and B used no key")]
-    [InlineData("one connection", ExplorationOutcome.SharedConnection, "once for each actor")]
     public async Task A_search_that_proves_nothing_throws_unless_that_is_allowed(string flaw, ExplorationOutcome outcome, string text)
     {
         var runs = 0;
         async Task RunAsync(ExplorerRun run)
         {
             var (a, isOdd) = (await run.OpenAsync(), runs++ % 2 == 1);
-            var b = flaw == "one connection" ? a : await run.OpenAsync();
+            var b = await run.OpenAsync();
             await run.TryRaceAsync(
                 async () =>
                 {
@@ -144,6 +162,11 @@ public sealed class VerdictTests
         {
             await run.RaceAsync(() => Task.CompletedTask);
             await run.RaceAsync(() => Task.CompletedTask);
+        }));
+        Assert.Contains("AddInvariant before the race", await FailAsync(async run =>
+        {
+            await run.RaceAsync(() => Task.CompletedTask);
+            run.AddInvariant(_ => Task.CompletedTask);
         }));
         Assert.Contains("actor that had crashed", await FailAsync(async run =>
         {

@@ -28,6 +28,24 @@ public sealed class CacheRaceTests
             await run.RaceAsync(() => cache.SetStringAsync("key", "value", OneMinute));
         });
 
+    [Fact]
+    public Task Two_requests_can_redeem_one_code_in_a_RedisCache_that_connects_during_the_race() => AssertFailsAsync(
+        ExplorerFaults.None,
+        ["shared:A.B.B.A"],
+        async run =>
+        {
+            var (cache, uses) = (run.Own(new RedisCache(new RedisCacheOptions { Configuration = run.CreateConnectionString() })), 0);
+            await (await CreateRedisCacheAsync(run)).SetStringAsync("code", "x");
+            async Task RedeemAsync()
+            {
+                Interlocked.Add(ref uses, await cache.GetAsync("code") is null ? 0 : 1);
+                await cache.RemoveAsync("code");
+            }
+
+            await run.RaceAsync(RedeemAsync, RedeemAsync);
+            Assert.Equal(1, uses);
+        });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

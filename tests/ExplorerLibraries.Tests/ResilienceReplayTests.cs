@@ -104,7 +104,7 @@ public sealed class ResilienceReplayTests(ITestOutputHelper output)
     {
         var result = await RedisExplorer.ExploreAsync(scenario, Options);
         output.WriteLine($"{result}");
-        Assert.All(result.Warnings, warning => Assert.StartsWith("The search was slow", warning));
+        Assert.All(result.Warnings, warning => Assert.Contains("ExplorerFaults.Expiration", warning));
     }
 
     private sealed record Instance(IServiceProvider Services)

@@ -35,10 +35,11 @@ public sealed partial class StyleTests
     [Fact]
     public void Tests_wait_for_conditions_and_never_sleep()
     {
-        // Delays are allowed only in Eventually, which polls a condition until a timeout, and in Link, which simulates a slow network.
+        // Real delays are allowed only in Eventually, which polls a condition until a timeout, in Link, which simulates a slow network,
+        // and in the programs with which RealDelayTests checks the explorer.
         var violations = Repository.CSharp("tests/")
             .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
-                && file != "tests/Resilience.Tests/Connections/Link.cs"
+                && file is not ("tests/Resilience.Tests/Connections/Link.cs" or "tests/Explorer.Tests/RealDelayTests.cs")
                 && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 
@@ -79,6 +80,6 @@ public sealed partial class StyleTests
         @"\b(TODO|FIXME|HACK|XXX)\b|NotImplementedException|Skip\s*=\s*""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Leftover();
 
-    [GeneratedRegex(@"Thread\.Sleep|Task\.Delay", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+    [GeneratedRegex(@"Thread\.Sleep|Task\.Delay(?!.*run\.TimeProvider)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Sleep();
 }

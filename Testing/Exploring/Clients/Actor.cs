@@ -12,8 +12,8 @@ internal sealed record Access(string State, string? Site)
 /// <summary>Runs one operation of a race, and tracks the threads that are executing its code.</summary>
 /// <param name="index">The position of the actor in the race.</param>
 /// <param name="body">The operation, or null if the actor represents the message handlers of a client.</param>
-/// <param name="wake">Tells the scheduler that the actor's state has changed.</param>
-internal sealed class Actor(int index, Func<Task>? body, Action wake)
+/// <param name="proxy">The proxy of the actor's run.</param>
+internal sealed class Actor(int index, Func<Task>? body, Proxy proxy)
 {
     /// <summary>
     /// The name of the reader thread of StackExchange.Redis 3. It can inherit an actor's execution context, but never runs the actor's
@@ -22,15 +22,33 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     private const string ReaderThread = "SE.Redis Sync Reader";
 
     private static readonly AsyncLocal<Actor?> Ambient = new(OnContextChanged);
+    private static readonly ConcurrentDictionary<Actor, bool> Started = [];
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private readonly ConcurrentDictionary<Thread, bool> _threads = new(concurrencyLevel: 1, capacity: 3);
     private volatile bool _isFinished = body is null;
     private volatile bool _isWatched;
     private volatile bool _hasReturnedTask;
+    private volatile bool _hasRunSinceStall;
+    private int _calls;
 
     /// <summary>Gets the current actor. The value flows to the tasks that the actor starts.</summary>
-    public static Actor? Current => Ambient.Value;
+    public static Actor? Current => Ambient.Value is { } actor && Thread.CurrentThread.Name != ReaderThread ? actor : null;
+
+    /// <summary>Gets the actors of all current runs in the process.</summary>
+    public static IEnumerable<Actor> Racing => Started.Select(pair => pair.Key);
+
+    /// <summary>Gets a value that identifies the actor in an HTTP request.</summary>
+    public string Id { get; } = $"{Guid.NewGuid()}";
+
+    public Proxy Proxy => proxy;
+
+    public RealTimers RealTimers { get; } = new();
+
+    /// <summary>Gets or sets a value indicating whether to start on a new thread. A synchronous library can keep state there.</summary>
+    public bool NeedsThread { get; set; }
+
+    public bool HasStarted { get; private set; } = body is null;
 
     public int Index => index;
 
@@ -49,15 +67,24 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     public Exception? Exception { get; private set; }
 
     /// <summary>Gets a value indicating whether a thread is executing the actor's code, and isn't waiting.</summary>
-    public bool IsRunning => _threads.Any(thread => !thread.Key.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+    public bool IsExecuting => _threads.Any(thread => !thread.Key.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
 
-    /// <summary>Gets or sets a value indicating whether the actor has crashed or hung. A stopped actor is no longer scheduled.</summary>
-    public bool IsStopped { get; set; }
+    /// <summary>Gets a value indicating whether the actor is executing code, or has a call that is about to send its command.</summary>
+    public bool IsRunning => Volatile.Read(ref _calls) > 0 || IsExecuting;
+
+    /// <summary>Gets a value indicating whether the actor has crashed or hung. A stopped actor is no longer scheduled.</summary>
+    public bool IsStopped { get; private set; }
+
+    /// <summary>Gets a value indicating whether the actor was stopped before its caller received a result.</summary>
+    public bool IsInterrupted { get; private set; }
 
     public bool IsOver => IsFinished || IsStopped;
 
     /// <summary>Gets or sets a value indicating whether the actor is waiting for something other than Redis, such as a timer.</summary>
     public bool IsStalled { get; set; }
+
+    /// <summary>Gets a value indicating whether a stalled actor has run again, or has a blocked thread that may be waking up.</summary>
+    public bool MayHaveResumed => _hasRunSinceStall || !_threads.IsEmpty;
 
     /// <summary>Gets or sets the faults that have affected the actor's own commands.</summary>
     public ExplorerFaults Faults { get; set; }
@@ -73,26 +100,52 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
     /// </summary>
     public bool HasReturnedTask => _hasReturnedTask || IsHandler;
 
-    /// <summary>Starts the actor.</summary>
-    /// <param name="needsThread">Whether to use a new thread, because a synchronous library can keep state in its thread.</param>
-    public void Start(bool needsThread)
+    public void Start()
     {
-        void Enter(object? state) => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, _ => _ = RunAsync(), state);
-        if (needsThread)
+        HasStarted = Started[this] = true;
+        void Run(object? state) => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, _ => _ = RunAsync(), state);
+
+        // Count the start as a call, so that the actor is running before its thread is.
+        CountCalls(1);
+        if (NeedsThread)
         {
-            new Thread(Enter) { IsBackground = true, Name = $"Explorer actor {Name}" }.UnsafeStart();
+            new Thread(Run) { IsBackground = true, Name = $"Explorer actor {Name}" }.UnsafeStart();
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(Enter, state: null);
+            ThreadPool.UnsafeQueueUserWorkItem(Run, state: null);
         }
     }
+
+    /// <summary>Makes the current execution context belong to the actor.</summary>
+    public void Enter()
+    {
+        proxy.Pool.Enter();
+        Ambient.Value = this;
+    }
+
+    /// <summary>Changes the number of calls that are in progress and aren't waiting for their turn.</summary>
+    public void CountCalls(int change) => Interlocked.Add(ref _calls, change);
+
+    public void Stall()
+    {
+        (IsStalled, _hasRunSinceStall) = (true, false);
+        RealTimers.Mark();
+    }
+
+    /// <summary>Stops scheduling the actor.</summary>
+    /// <param name="isBystander">Whether another actor in the same process crashed. If this one has finished, it keeps its result.</param>
+    public void Stop(bool isBystander) => (IsStopped, IsInterrupted) = (true, IsInterrupted || !isBystander || !IsFinished);
+
+    /// <summary>Removes the actor from <see cref="Racing"/>.</summary>
+    public void Retire() => Started.TryRemove(this, out _);
 
     private static void OnContextChanged(AsyncLocalValueChangedArgs<Actor?> change)
     {
         if (Thread.CurrentThread.Name != ReaderThread)
         {
             change.CurrentValue?._threads.TryAdd(Thread.CurrentThread, value: true);
+            change.CurrentValue?._hasRunSinceStall = true;
         }
 
         change.PreviousValue?.Leave();
@@ -103,13 +156,14 @@ internal sealed class Actor(int index, Func<Task>? body, Action wake)
         _threads.TryRemove(Thread.CurrentThread, out _);
         if (_isWatched || _isFinished)
         {
-            wake();
+            proxy.Wake();
         }
     }
 
     private async Task RunAsync()
     {
-        Ambient.Value = this;
+        Enter();
+        CountCalls(-1);
         try
         {
             var task = body!();

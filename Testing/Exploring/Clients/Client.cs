@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
-using System.Reflection;
 using RaftNode.Network;
 using RedisLib;
 using StackExchange.Redis;
@@ -23,7 +23,7 @@ internal sealed class Client : IDisposable
     [ThreadStatic]
     private static bool _isFlushing;
 
-    private readonly Assembly? _traced;
+    private readonly Proxy _proxy;
     private readonly Action<Client, Actor?> _onCall;
     private readonly ConcurrentQueue<ConnectionMultiplexer> _multiplexers = [];
     private volatile Actor[] _users = [];
@@ -31,15 +31,15 @@ internal sealed class Client : IDisposable
     private volatile bool _isReconnecting;
 
     /// <summary>Initializes a new instance, and starts listening.</summary>
-    /// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>
+    /// <param name="proxy">The proxy of the run.</param>
     /// <param name="onCall">Called on the caller's thread before a client library sends a command.</param>
-    public Client(Assembly? traced, Action<Client, Actor?> onCall)
+    public Client(Proxy proxy, Action<Client, Actor?> onCall)
     {
         // Accepted sockets inherit the linger option. Closing them with a reset avoids TIME_WAIT, which would exhaust the ports.
         var socket = ListeningSocket.CreateTcp(new IPEndPoint(IPAddress.Loopback, 0), Backlog);
         socket.LingerState = new(enable: true, seconds: 0);
         Endpoint = new RedisEndpoint($"{IPAddress.Loopback}", ((IPEndPoint)socket.LocalEndPoint!).Port);
-        (Listener, _traced, _onCall) = (INetwork.Default.CreateListener(socket, path: null), traced, onCall);
+        (Listener, _proxy, _onCall) = (INetwork.Default.CreateListener(socket, path: null), proxy, onCall);
     }
 
     public RedisEndpoint Endpoint { get; }
@@ -90,7 +90,31 @@ internal sealed class Client : IDisposable
 
     public bool CanFlush => !_multiplexers.IsEmpty;
 
-    public void Add(ConnectionMultiplexer multiplexer) => _multiplexers.Enqueue(multiplexer);
+    public bool IsConnected => _multiplexers.All(multiplexer => multiplexer.IsConnected);
+
+    /// <summary>Gets a value indicating whether several actors, or an actor and a message handler, have used the client.</summary>
+    public bool IsShared => _users.Length + (Handlers is null ? 0 : 1) > 1;
+
+    public void Add(ConnectionMultiplexer multiplexer)
+    {
+        _multiplexers.Enqueue(multiplexer);
+        RegisterProfilers();
+    }
+
+    /// <summary>Makes the multiplexers report their calls. This replaces any other profiler, such as that of OpenTelemetry.</summary>
+    public void RegisterProfilers()
+    {
+        foreach (var multiplexer in _multiplexers)
+        {
+            multiplexer.RegisterProfiler(() =>
+            {
+                OnCall(multiplexer);
+                return null;
+            });
+        }
+    }
+
+    public List<ReplyQueue> FindReplyQueues() => [.. _multiplexers.Where(one => one.IsConnected).Select(ReplyQueue.Find).OfType<ReplyQueue>()];
 
     public void AddUser(Actor actor)
     {
@@ -100,8 +124,8 @@ internal sealed class Client : IDisposable
         }
     }
 
-    /// <summary>Records that the current thread is about to send a command.</summary>
-    public void OnCall()
+    /// <summary>Records that the current thread is about to send a command, and blocks the thread until it may do so.</summary>
+    public void OnCall(ConnectionMultiplexer? multiplexer)
     {
         if (_isFlushing)
         {
@@ -109,23 +133,14 @@ internal sealed class Client : IDisposable
         }
 
         var actor = Actor.Current;
-        if (actor is not null)
+        actor?.CountCalls(1);
+        try
         {
-            AddUser(actor);
+            Admit(new(actor, _proxy.FindSite(actor), multiplexer));
         }
-
-        _onCall(this, actor);
-
-        // StackExchange.Redis can deadlock until its timeout if it sends a conditional transaction just as it reconnects.
-        if (IsReconnecting && !IsStopped)
+        finally
         {
-            FlushAsync().GetAwaiter().GetResult();
-            IsReconnecting = false;
-        }
-
-        if (Calls.Count < MaxCalls)
-        {
-            Calls.Enqueue(new(actor, _traced is null ? null : CallSite.Find(actor, _traced)));
+            actor?.CountCalls(-1);
         }
     }
 
@@ -153,6 +168,36 @@ internal sealed class Client : IDisposable
     {
         CloseMultiplexers();
         Listener.Dispose();
+    }
+
+    /// <summary>Determines whether a library is announcing its name, which Microsoft's caches do while they hold a lock.</summary>
+    private static bool IsHandshake() =>
+        new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.Name == nameof(ConnectionMultiplexer.AddLibraryNameSuffix));
+
+    private void Admit(Call call)
+    {
+        if (call.Actor is not null)
+        {
+            AddUser(call.Actor);
+        }
+
+        _onCall(this, call.Actor);
+        if (call.Actor is not null && _proxy.Gate.IsClosed && !IsHandshake())
+        {
+            _proxy.Gate.Pass(new(this, call), _proxy.Wake);
+        }
+
+        // StackExchange.Redis can deadlock until its timeout if it sends a conditional transaction just as it reconnects.
+        if (IsReconnecting && !IsStopped)
+        {
+            FlushAsync().GetAwaiter().GetResult();
+            IsReconnecting = false;
+        }
+
+        if (Calls.Count < MaxCalls)
+        {
+            Calls.Enqueue(call);
+        }
     }
 
     private async Task PingAsync(ConnectionMultiplexer multiplexer)

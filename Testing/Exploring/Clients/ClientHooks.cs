@@ -13,8 +13,7 @@ internal static class ClientHooks
 {
     private static readonly ConcurrentDictionary<int, Client> Clients = [];
     private static readonly Lock Gate = new();
-    private static ActivityListener? _listener;
-    private static IDisposable? _poolListener;
+    private static IDisposable[] _listeners = [];
     private static int _explorations;
 
     static ClientHooks() => DefaultOptionsProvider.AddProvider(new Defaults());
@@ -23,16 +22,16 @@ internal static class ClientHooks
 
     public static void Remove(Client client) => Clients.TryRemove(new(client.Endpoint.Port, client));
 
-    /// <summary>Runs an exploration with listeners for RedisLib and the thread pool. Concurrent explorations share them.</summary>
+    /// <summary>Runs an exploration with listeners for RedisLib, HTTP, and the runtime. Concurrent explorations share them.</summary>
     public static T Listen<T>(Func<T> explore)
     {
         lock (Gate)
         {
             if (_explorations++ == 0)
             {
-                ActivitySource.AddActivityListener(
-                    _listener = new() { ShouldListenTo = source => source.Name == RedisTelemetry.ActivitySourceName, Sample = Sample });
-                _poolListener = PoolWork.Listen();
+                var calls = new ActivityListener { ShouldListenTo = one => one.Name == RedisTelemetry.ActivitySourceName, Sample = Sample };
+                ActivitySource.AddActivityListener(calls);
+                _listeners = [calls, new RuntimeEvents(), new HttpHooks()];
             }
         }
 
@@ -46,8 +45,7 @@ internal static class ClientHooks
             {
                 if (--_explorations == 0)
                 {
-                    _listener!.Dispose();
-                    _poolListener!.Dispose();
+                    Array.ForEach(_listeners, listener => listener.Dispose());
                 }
             }
         }
@@ -59,7 +57,7 @@ internal static class ClientHooks
         var port = options.Tags?.FirstOrDefault(tag => tag.Key == "server.port").Value as int?;
         if (Clients.GetValueOrDefault(port ?? 0) is { } client && options.Name is not ("PING" or "ROLE" or "TIME" or "CLIENT"))
         {
-            client.OnCall();
+            client.OnCall(multiplexer: null);
         }
 
         return ActivitySamplingResult.None;
@@ -90,6 +88,16 @@ internal static class ClientHooks
 
         public override string TieBreaker => string.Empty;
 
+        // The client reads this property on the caller's thread for each new command, before it calls the profiler.
+        public override bool AllowAdmin
+        {
+            get
+            {
+                Actor.Current?.Proxy.OnPreparing();
+                return base.AllowAdmin;
+            }
+        }
+
         public override bool IsMatch(EndPoint endpoint) => Find(endpoint) is not null;
 
         public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
@@ -97,11 +105,6 @@ internal static class ClientHooks
             if (multiplexer.GetEndPoints(configuredOnly: true).Select(Find).FirstOrDefault(one => one is not null) is { } client)
             {
                 client.Add(multiplexer);
-                multiplexer.RegisterProfiler(() =>
-                {
-                    client.OnCall();
-                    return null;
-                });
             }
 
             return Task.CompletedTask;

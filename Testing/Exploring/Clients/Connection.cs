@@ -2,6 +2,7 @@ using System.Text;
 using RaftNode.Network;
 using RaftNode.Server.Sessions;
 using RedisLib.Resp;
+using RedisTopologies.Testing.Exploring.Search;
 using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
@@ -12,7 +13,9 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     private readonly (MemorySocket Socket, Session Session) _server = server.Connect();
     private readonly RespRequestReader _reader = new();
     private readonly Queue<ReadOnlyMemory<byte>> _unsent = [];
+    private readonly List<(Request Request, Action Restore)> _parked = [];
     private ReadOnlyMemory<byte> _sending;
+    private Call? _lastCall;
     private List<Request>? _transaction;
 
     public Client Client => client;
@@ -26,10 +29,24 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
 
     public Queue<Request> Held { get; } = [];
 
+    /// <summary>Gets the commands that have been set aside, so that later commands can run first.</summary>
+    public IEnumerable<Request> Parked => _parked.Select(parked => parked.Request);
+
+    /// <summary>Gets the call that a new command would have to wait for, or null if the connection is free.</summary>
+    public Call? Occupant => IsBlocked ? _lastCall : Held.TryPeek(out var next) ? next.Call : null;
+
+    /// <summary>Gets a value indicating whether the client has sent a <c>WATCH</c> whose transaction hasn't ended.</summary>
+    public bool IsWatching => Watched.Count > 0 || Held.Any(request => request.Name == "WATCH");
+
+    /// <summary>Gets a value indicating whether the held commands neither use nor change the state of the connection.</summary>
+    public bool CanPark => !IsBlocked && !IsWatching && Held.All(request => request is { UsesData: true, Call: not null, Name: not "EXEC" }
+        or { Name: "PING" or "SCRIPT" });
+
     /// <summary>Gets the keys that the connection is watching.</summary>
     public HashSet<Key> Watched { get; } = [];
 
-    public int Database => _server.Session.Database;
+    /// <summary>Gets the database of the next command. A parked command keeps its database if the client selects another.</summary>
+    public int Database => Held.TryPeek(out var next) && next.Database is { } parked ? parked : _server.Session.Database;
 
     public bool IsBlocked => _server.Session.Blocked is not null;
 
@@ -39,9 +56,12 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     /// <summary>Gets or sets a value indicating whether the connection is waiting for its socket to become writable.</summary>
     public bool IsSending { get; set; }
 
+    /// <summary>Returns the number of an actor's held and parked commands.</summary>
+    public int Count(Actor actor) => Held.Count + _parked.Count == 0 ? 0 : Held.Concat(Parked).Count(one => one.Call?.Actor == actor);
+
     /// <summary>Reads the commands that have arrived. Returns false if the client has closed the connection.</summary>
     /// <param name="onStep">Called for each command that is a step. It returns the call that sent the command.</param>
-    public bool Receive(Func<Client, Call> onStep)
+    public bool Receive(Func<Connection, Call> onStep)
     {
         var count = socket.Receive(_reader.GetBuffer().Span);
         _reader.Advance(Math.Max(count, 0));
@@ -50,7 +70,7 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
             while (_reader.TryRead(out var parsed))
             {
                 var request = new Request(parsed, server.FindCommand(parsed));
-                request.Call = IsStep(request) ? onStep(client) : null;
+                request.Call = IsStep(request) ? onStep(this) : null;
                 Held.Enqueue(request);
             }
         }
@@ -62,11 +82,46 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
         return count != 0;
     }
 
-    /// <summary>Writes the first held command to the server. Call <see cref="SteppedServer.Run"/> to execute it.</summary>
-    public void Forward()
+    /// <summary>Sets the held steps aside, and removes them from the client's queue. The other commands stay in both queues.</summary>
+    public void Park(ReplyQueue replies)
     {
-        var request = Held.Dequeue();
+        for (var count = Held.Count; count > 0; count--)
+        {
+            var (request, restore) = (Held.Dequeue(), replies.Withdraw());
+            if (request.Call is null)
+            {
+                Held.Enqueue(request);
+                restore();
+            }
+            else
+            {
+                // A command that was parked before is the actor's oldest.
+                _parked.Insert(request.Database is null ? _parked.Count : 0, (request, restore));
+                request.Database ??= _server.Session.Database;
+            }
+        }
+    }
+
+    /// <summary>Puts back an actor's oldest parked command.</summary>
+    public void Unpark(Actor? actor)
+    {
+        var index = _parked.FindIndex(parked => parked.Request.Call!.Actor == actor);
+        Held.Enqueue(_parked[index].Request);
+        _parked[index].Restore();
+        _parked.RemoveAt(index);
+    }
+
+    public void UnparkAll() => Parked.ToList().ForEach(request => Unpark(request.Call!.Actor));
+
+    /// <summary>Runs the first held command on the server.</summary>
+    /// <inheritdoc cref="SteppedServer.Run" path="/param"/>
+    public void Forward(Footprint? footprint = null, int? seed = null)
+    {
+        var (request, selected) = (Held.Dequeue(), _server.Session.Database);
+        (_lastCall, _server.Session.Database) = (request.Call, request.Database ?? selected);
         Server.Write(request.Arguments);
+        server.Run(footprint, seed);
+        _server.Session.Database = request.Database is null ? _server.Session.Database : selected;
         Watched.UnionWith(request.Name == "WATCH" ? request.GetKeys(Database) : []);
         if (request.Name is "EXEC" or "DISCARD" or "UNWATCH")
         {

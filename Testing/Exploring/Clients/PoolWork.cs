@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Tracing;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
 
@@ -15,16 +14,25 @@ internal sealed class PoolWork : IDisposable
 
     private static readonly AsyncLocal<PoolWork?> Ambient = new(OnContextChanged);
 
-    /// <summary>Maps the ID of each work item that hasn't started to its owner.</summary>
+    /// <summary>Maps the ID of each work item that hasn't started to its exploration, and to the actor that queued it.</summary>
     /// <remarks>The ID is the item's hash code, so an object that is in the queue twice is counted once.</remarks>
-    private static readonly ConcurrentDictionary<long, PoolWork> Owners = [];
+    private static readonly ConcurrentDictionary<long, (PoolWork Pool, Actor? Actor)> Owners = [];
+
+    [ThreadStatic]
+    private static Actor? _queuedBy;
 
     private readonly ConcurrentDictionary<Thread, bool> _threads = [];
     private int _queued;
     private int _started;
     private int _abandonments;
     private volatile Action? _onReturned;
-    private volatile bool _isStopped;
+    private volatile bool _isDisposed;
+
+    /// <summary>Gets the actor that queued the current thread's work item, even if the item doesn't have that actor's context.</summary>
+    public static Actor? QueuedBy => _queuedBy;
+
+    /// <summary>Gets a value indicating whether a work item is running or blocked.</summary>
+    public bool HasThreads => !_threads.IsEmpty;
 
     /// <summary>Gets a value indicating whether any work items have been abandoned.</summary>
     public bool HasAbandonedWork => _abandonments > 0;
@@ -39,12 +47,30 @@ internal sealed class PoolWork : IDisposable
         {
             // Read the queued count last, because an item can queue another and return while the threads are being checked.
             var started = Volatile.Read(ref _started);
-            return _isStopped || (!_threads.Any(thread => IsRunning(thread.Key)) && started == Volatile.Read(ref _queued));
+            return _abandonments >= MaxAbandonments
+                || (!_threads.Any(thread => IsRunning(thread.Key)) && started == Volatile.Read(ref _queued));
         }
     }
 
-    /// <summary>Starts receiving the thread pool's events for all instances, until the result is disposed.</summary>
-    public static IDisposable Listen() => new Listener();
+    public static void OnQueued(long id)
+    {
+        if (Ambient.Value is { _isDisposed: false } pool && Owners.TryAdd(id, (pool, Actor.Current)))
+        {
+            Interlocked.Increment(ref pool._queued);
+        }
+    }
+
+    public static void OnStarting(long id)
+    {
+        if (Owners.TryRemove(id, out var owner))
+        {
+            // Mark this thread as running. OnContextChanged removes the mark when the pool resets the thread's execution context.
+            owner.Pool.Enter();
+            Interlocked.Increment(ref owner.Pool._started);
+        }
+
+        _queuedBy = owner.Actor;
+    }
 
     /// <summary>Tracks the work that is queued from the current execution context, directly or by other work items.</summary>
     public void Enter() => Ambient.Value = this;
@@ -56,13 +82,13 @@ internal sealed class PoolWork : IDisposable
     /// </remarks>
     public void Abandon()
     {
-        _isStopped |= ++_abandonments == MaxAbandonments;
+        _abandonments++;
         Forget();
     }
 
     public void Dispose()
     {
-        _isStopped = true;
+        _isDisposed = true;
         Forget();
     }
 
@@ -79,59 +105,14 @@ internal sealed class PoolWork : IDisposable
         }
     }
 
-    private static void OnQueued(long id)
-    {
-        if (Ambient.Value is { _isStopped: false } owner && Owners.TryAdd(id, owner))
-        {
-            Interlocked.Increment(ref owner._queued);
-        }
-    }
-
-    private static void OnStarting(long id)
-    {
-        if (Owners.TryRemove(id, out var owner))
-        {
-            // Mark this thread as running. OnContextChanged removes the mark when the pool resets the thread's execution context.
-            owner.Enter();
-            Interlocked.Increment(ref owner._started);
-        }
-    }
-
     private void Forget()
     {
         _threads.Clear();
         foreach (var item in Owners)
         {
-            if (item.Value == this && Owners.TryRemove(item))
+            if (item.Value.Pool == this && Owners.TryRemove(item))
             {
                 Interlocked.Increment(ref _started);
-            }
-        }
-    }
-
-    /// <summary>Receives the runtime's events synchronously, on the thread that queues or starts a work item.</summary>
-    private sealed class Listener : EventListener
-    {
-        private const EventKeywords ThreadPoolKeyword = (EventKeywords)2;
-
-        protected override void OnEventSourceCreated(EventSource eventSource)
-        {
-            if (eventSource.Name == "System.Diagnostics.Eventing.FrameworkEventSource")
-            {
-                EnableEvents(eventSource, EventLevel.Verbose, ThreadPoolKeyword);
-            }
-        }
-
-        protected override void OnEventWritten(EventWrittenEventArgs eventData)
-        {
-            switch (eventData)
-            {
-                case { EventName: "ThreadPoolEnqueueWork", Payload: [long id] }:
-                    OnQueued(id);
-                    break;
-                case { EventName: "ThreadPoolDequeueWork", Payload: [long id] }:
-                    OnStarting(id);
-                    break;
             }
         }
     }

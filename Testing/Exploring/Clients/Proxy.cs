@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using RaftNode.Network;
 using RedisTopologies.Testing.Exploring.Search;
 using RedisTopologies.Testing.Exploring.Server;
@@ -6,10 +7,13 @@ using RedisTopologies.Testing.Exploring.Server;
 namespace RedisTopologies.Testing.Exploring.Clients;
 
 /// <summary>
-/// Connects the clients of one run to the server. It has no thread, and moves bytes only when the scheduler calls it. Only
-/// <see cref="Add"/>, <see cref="Wake"/> and <see cref="Signal"/> can be called from other threads.
+/// Connects the clients of one run to the server. It has no thread, and moves bytes only when the scheduler calls it. Other
+/// threads can only add clients, report their calls, and wake the scheduler.
 /// </summary>
-internal sealed class Proxy(SteppedServer server) : IDisposable
+/// <param name="server">An empty server.</param>
+/// <param name="pool">The tracker for the exploration's thread pool work items.</param>
+/// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>
+internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? traced) : IDisposable
 {
     /// <summary>The maximum number of clients in a run.</summary>
     private const int MaxClients = 64;
@@ -22,21 +26,33 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     private readonly ConcurrentQueue<Client> _added = [];
     private readonly Dictionary<int, object> _byToken = [];
     private readonly Lock _gate = new();
+    private List<Connection> _connections = [];
     private int _lastToken;
-    private int _created;
+    private volatile Client[] _created = [];
+    private volatile Call? _preparing;
+    private VirtualClock? _clock;
     private int _signals;
     private volatile bool _isWoken;
     private bool _isDisposed;
 
+    public PoolWork Pool => pool;
+
+    public CallGate Gate { get; } = new();
+
+    public VirtualClock Clock => _clock ?? LazyInitializer.EnsureInitialized(ref _clock, () => new(server, SignalAndWake));
+
     public List<Client> Clients { get; } = [];
 
-    public IEnumerable<Connection> Connections => Clients.SelectMany(client => client.Connections);
+    public IEnumerable<Connection> Connections => _connections;
 
     /// <summary>Gets or sets the most recently scheduled actor, or null outside the race. Commands are held only during the race.</summary>
-    public Actor? Resumed { get; set; }
+    public Actor? Resumed { get; set => (field, _preparing) = (value, null); }
 
-    /// <summary>Gets a counter of calls, commands, and accesses. The scheduler uses it to detect activity.</summary>
+    /// <summary>Gets a counter of calls, commands, accesses, and timers. The scheduler uses it to detect activity.</summary>
     public int Signals => Volatile.Read(ref _signals);
+
+    /// <summary>Gets a counter of socket events.</summary>
+    public int Traffic { get; private set; }
 
     /// <summary>Starts serving a client, and closes it when the run ends.</summary>
     /// <exception cref="InvalidOperationException">The run has ended, or has too many clients.</exception>
@@ -44,7 +60,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     {
         lock (_gate)
         {
-            if (_isDisposed || ++_created > MaxClients)
+            if (_isDisposed || _created.Length == MaxClients)
             {
                 client.Dispose();
                 throw _isDisposed
@@ -53,6 +69,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
             }
 
             ClientHooks.Add(client);
+            _created = [.. _created, client];
             _added.Enqueue(client);
         }
 
@@ -75,6 +92,36 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     /// <summary>Increments <see cref="Signals"/>.</summary>
     public void Signal() => Interlocked.Increment(ref _signals);
 
+    public void SignalAndWake()
+    {
+        Signal();
+        Wake();
+    }
+
+    /// <summary>Returns the line of the user's code that is making a call, or null if call sites aren't recorded.</summary>
+    public string? FindSite(Actor? actor) => traced is null ? null : CallSite.Find(actor, traced);
+
+    /// <summary>Records that the current actor is creating a command. StackExchange.Redis 2 reports a batch in no other way.</summary>
+    public void OnPreparing()
+    {
+        _preparing = new(Actor.Current, FindSite(Actor.Current));
+        RegisterProfilers();
+    }
+
+    public void RegisterProfilers() => Array.ForEach(_created, client => client.RegisterProfilers());
+
+    /// <summary>Returns the connection that has an actor's next command, or null if there is none.</summary>
+    public Connection? FindConnection(Actor actor) => _connections.Find(connection => connection.Next?.Call!.Actor == actor);
+
+    /// <summary>Returns the number of an actor's accesses, calls, and commands that are waiting for their turn.</summary>
+    public int CountTurns(Actor actor) => actor.Accesses.Count + Gate.Calls.Count(call => call.Call.Actor == actor)
+        + _connections.Sum(connection => connection.Count(actor));
+
+    public bool IsBlocked(Actor actor) => _connections.Exists(connection => connection.IsBlocked && connection.Occupant?.Actor == actor);
+
+    /// <summary>Returns <see cref="CountTurns"/>, plus one if the actor is in a blocking command.</summary>
+    public int CountWaiting(Actor actor) => CountTurns(actor) + (IsBlocked(actor) ? 1 : 0);
+
     /// <summary>Polls the sockets, and serves the commands that don't need to be scheduled.</summary>
     public void Pump(int milliseconds)
     {
@@ -86,7 +133,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         }
 
         var count = _poller.Wait(_ready, milliseconds);
-        _isWoken = false;
+        (_isWoken, Traffic) = (false, Traffic + count);
         foreach (var (token, _) in _ready.AsSpan(0, count))
         {
             switch (_byToken.GetValueOrDefault(token))
@@ -116,6 +163,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     /// <summary>Serves each connection's commands up to its next step. Outside the race, all commands are served.</summary>
     public void ServeUnheld()
     {
+        server.CompleteRewind();
         foreach (var connection in Connections.Where(connection => connection.Held.Count > 0).ToArray())
         {
             // A stopped actor must not get a reply, but the test may still close its client.
@@ -128,7 +176,6 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
                 && connection.Held.TryPeek(out var next) && (Resumed is null || next.Call is null))
             {
                 connection.Forward();
-                server.Run();
             }
         }
 
@@ -142,7 +189,7 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         foreach (var connection in Connections
             .Where(one => (one.Server.IsClosed || one.Server.HasOutput) && !one.Client.IsStopped).ToArray())
         {
-            footprint?.IsGlobal = true;
+            footprint?.IsGlobal = footprint.HasDelivery = true;
             Send(connection, connection.Server.TakeOutput());
             if (connection.Server.IsClosed)
             {
@@ -166,6 +213,8 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         _byToken.Remove(connection.Token);
         _poller.Remove(connection.Socket, connection.Token);
         connection.Client.Connections.Remove(connection);
+        ListConnections();
+        connection.UnparkAll();
         connection.Held.Clear();
         connection.Socket.Dispose();
         connection.Server.Dispose();
@@ -179,7 +228,9 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
             _isDisposed = true;
         }
 
-        foreach (var client in Clients.Concat(_added))
+        Gate.Open(includesStopped: true);
+        _connections.ForEach(connection => connection.UnparkAll());
+        foreach (var client in _created)
         {
             ClientHooks.Remove(client);
             client.Dispose();
@@ -189,12 +240,15 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
         _poller.Dispose();
     }
 
+    private void ListConnections() => _connections = [.. Clients.SelectMany(client => client.Connections)];
+
     private void Accept(Client client)
     {
         while (client.Listener.TryAccept(out var socket) == AcceptResult.Accepted)
         {
             var connection = new Connection(client, socket!, ++_lastToken, server);
             client.Connections.Add(connection);
+            ListConnections();
             _byToken[connection.Token] = connection;
             _poller.Add(connection.Socket, connection.Token);
         }
@@ -204,24 +258,27 @@ internal sealed class Proxy(SteppedServer server) : IDisposable
     /// Returns the call that sent a command. If the caller is unknown, the command is attributed to the client's previous caller or to <see
     /// cref="Resumed"/>.
     /// </summary>
-    private Call OnStep(Client client)
+    private Call OnStep(Connection connection)
     {
         Signal();
-        var call = client.Calls.TryDequeue(out var next) ? next : client.LastCall;
+        var client = connection.Client;
+        var call = client.Calls.TryDequeue(out var next) ? next
+            : connection.IsWatching ? client.LastCall
+            : _preparing ?? (Gate.IsClosed && client.LastCall?.Actor is not { IsHandler: true } ? new(Resumed, Site: null) : client.LastCall);
         var isHandler = next is { Actor: null } && Resumed is not null
             && (client.Channels.Count > 0 || (client.Users.Count == 0 && Clients.Exists(other => other.Channels.Count > 0)));
-        var actor = isHandler ? GetHandlers(client) : call?.Actor ?? client.LastCall?.Actor ?? Resumed;
+        var actor = isHandler ? GetHandlers(client) : call?.Actor ?? (Gate.IsClosed ? null : client.LastCall?.Actor) ?? Resumed;
         if (actor is { IsHandler: false })
         {
             client.AddUser(actor);
         }
 
-        return client.LastCall = new(actor, call?.Site);
+        return client.LastCall = new(actor, call?.Site, call?.Multiplexer);
     }
 
     /// <summary>
     /// Returns the actor that represents a client's message handlers. Its index is based on the client's position, so it's the same in
     /// every run.
     /// </summary>
-    private Actor GetHandlers(Client client) => client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, Wake);
+    private Actor GetHandlers(Client client) => client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, this);
 }

@@ -3,13 +3,15 @@ using RaftNode.Commands;
 using RedisLib.Resp;
 using RedisTopologies.Testing.Exploring.Search;
 using RedisTopologies.Testing.Exploring.Server;
+using StackExchange.Redis;
 
 namespace RedisTopologies.Testing.Exploring.Clients;
 
 /// <summary>Describes a call to a client library.</summary>
 /// <param name="Actor">The caller, or null if it isn't an actor.</param>
 /// <param name="Site">The line of code, or null if it wasn't recorded.</param>
-internal sealed record Call(Actor? Actor, string? Site);
+/// <param name="Multiplexer">The multiplexer, or null if it's unknown or the library is RedisLib.</param>
+internal sealed record Call(Actor? Actor, string? Site, ConnectionMultiplexer? Multiplexer = null);
 
 /// <summary>Represents a command that a client has sent, and that the server hasn't received yet.</summary>
 internal sealed class Request
@@ -47,6 +49,9 @@ internal sealed class Request
     /// <summary>Gets or sets the call that sent the command, or null if the command isn't a step.</summary>
     public Call? Call { get; set; }
 
+    /// <summary>Gets or sets the database that was selected when the command was parked, or null if it hasn't been parked.</summary>
+    public int? Database { get; set; }
+
     /// <summary>
     /// Gets a value indicating whether the command works with the app's data, as opposed to the connection or the server.
     /// </summary>
@@ -58,6 +63,9 @@ internal sealed class Request
 
     /// <summary>Gets a value indicating whether a replica would reject the command.</summary>
     public bool MayWrite => Command is { IsWrite: true } || Name is "EVAL" or "EVALSHA" or "FCALL" || Queued.Any(one => one.MayWrite);
+
+    public bool MayReadTime =>
+        Command?.Group == CommandGroup.Scripting || Command?.Group == CommandGroup.Stream || Queued.Any(one => one.MayReadTime);
 
     public bool MayPublish => Name is "PUBLISH" or "SPUBLISH" || Queued.Any(one => one.MayPublish);
 

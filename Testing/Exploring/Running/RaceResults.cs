@@ -14,7 +14,7 @@ internal sealed record Failure(string Text, Exception? Exception = null)
 /// <summary>Determines the result of each actor in a race, and whether any result fails the run.</summary>
 internal static class RaceResults
 {
-    public static ActorResult GetResult(Actor actor) => actor.IsStopped ? new(ActorOutcome.Unknown, Exception: null)
+    public static ActorResult GetResult(Actor actor) => actor.IsInterrupted ? new(ActorOutcome.Unknown, Exception: null)
         : actor.Exception is not { } exception ? new(ActorOutcome.Succeeded, Exception: null)
         : new((actor.Faults & ~ExplorerFaults.ErrorReply) == ExplorerFaults.None ? ActorOutcome.Failed : ActorOutcome.Unknown, exception);
 
@@ -25,8 +25,8 @@ internal static class RaceResults
         race.Actors.FirstOrDefault(actor => IsFailure(actor, race, returnsFailures)) is { } failed
             ? new($"Actor {failed.Name} threw an exception.", failed.Exception)
             : race is { HasFault: false, Hung: [var hung, ..] }
-                ? new($"Actor {hung.Name} didn't finish, although no fault was injected. If it's only slow, increase "
-                    + $"{nameof(ExplorerOptions)}.{nameof(ExplorerOptions.HangTimeout)}.")
+                ? new($"Actor {hung.Name} didn't finish, although no fault was injected. If it's only slow, use run.TimeProvider "
+                    + $"for its delays, or increase {nameof(ExplorerOptions)}.{nameof(ExplorerOptions.HangTimeout)}.")
                 : null;
 
     /// <summary>Determines whether an exception comes from a test framework or an assertion library.</summary>

@@ -1,15 +1,15 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Reflection;
 using RedisTopologies.Testing.Exploring.Clients;
 using RedisTopologies.Testing.Exploring.Search;
-using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
 /// <summary>Executes one run of a scenario, including the setup, the race, the assertions, and the cleanup.</summary>
 /// <remarks>The scenario runs on the thread pool, and its calls to this class queue work for the scheduler's thread.</remarks>
-internal sealed class Run : IDisposable
+/// <param name="context">The objects of the run.</param>
+/// <param name="start">Starts the user's code on the thread pool.</param>
+internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : IDisposable
 {
     private const string MissingRace = $"The scenario must call {nameof(ExplorerRun.RaceAsync)}, and await it.";
 
@@ -19,11 +19,9 @@ internal sealed class Run : IDisposable
     /// <summary>The time to wait for stopped actors to finish, so that they don't overlap with the next run.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromMilliseconds(50);
 
-    private readonly SteppedServer _server;
-    private readonly ExplorerOptions _options;
-    private readonly Assembly? _traced;
-    private readonly Proxy _proxy;
-    private readonly Waiter _waiter;
+    private readonly Proxy _proxy = context.Proxy;
+    private readonly Waiter _waiter = context.Waiter;
+    private readonly ConcurrentQueue<Func<Task>> _invariants = [];
     private readonly ConcurrentStack<object> _owned = [];
     private readonly TaskCompletionSource<(Actor[] Actors, bool ReturnsFailures)> _requested = new();
     private readonly TaskCompletionSource<IReadOnlyList<ActorResult>> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,20 +30,18 @@ internal sealed class Run : IDisposable
     private volatile bool _isChecking;
     private volatile bool _hasLateCall;
     private volatile bool _usesStoppedClient;
+    private Pace _latePace = Pace.Fast;
+    private int _clockRequests;
 
-    /// <summary>Initializes a new instance.</summary>
-    /// <param name="server">An empty server.</param>
-    /// <param name="pool">The tracker for the exploration's thread pool work items.</param>
-    /// <param name="options">The faults and the timeouts.</param>
-    /// <param name="pace">How long to wait for background work.</param>
-    /// <param name="traced">The assembly of the scenario if call sites are recorded; otherwise, null.</param>
-    /// <param name="cancellationToken">A token to cancel the run.</param>
-    public Run(
-        SteppedServer server, PoolWork pool, ExplorerOptions options, Pace pace, Assembly? traced, CancellationToken cancellationToken)
-    {
-        (_server, _options, _traced, _proxy) = (server, options, traced, new Proxy(server));
-        _waiter = new Waiter(_proxy, pool, pace, options.HangTimeout, cancellationToken);
-    }
+    public Mode Mode => context.Mode;
+
+    public HashSet<Gap> Gaps => context.Gaps;
+
+    public ReplayToken Token => new(Mode.Sharing, [.. Race?.Steps.Select(step => step.Choice) ?? []]);
+
+    public bool HasInvariants => !_invariants.IsEmpty;
+
+    public bool HasAbandonedWork => _proxy.Pool.HasAbandonedWork;
 
     /// <summary>Gets the race, or null if the scenario failed before it.</summary>
     public Race? Race { get; private set; }
@@ -57,25 +53,39 @@ internal sealed class Run : IDisposable
     /// <summary>Gets a value indicating whether a fault made an actor fail, so that the rest of the scenario didn't run.</summary>
     public bool IsUnchecked { get; private set; }
 
-    /// <summary>Gets a value indicating whether an actor called Redis after the race had ended.</summary>
-    public bool HasLateCall => _hasLateCall;
+    /// <summary>Gets a value indicating whether the run's pace was too fast for the actors' background work.</summary>
+    public bool HasLateWork =>
+        (_hasLateCall && !Gaps.Any(gap => gap.Kind == GapKind.DelayedWork)) || NeededPace.Quiet > Mode.Pace.Quiet;
 
     /// <summary>Gets the fastest pace that waits long enough for the background work in this run.</summary>
-    public Pace NeededPace => _waiter.HasSeenLateWork || Race is { HasLateHandler: true } ? Pace.Slow
-        : _waiter.HasSeenQueuedWork || Race is { HasBackgroundStep: true } ? Pace.Careful
-        : Pace.Fast;
+    public Pace NeededPace => _latePace.OrSlower(_waiter.HasSeenLateWork ? Pace.Slow : Race?.NeededPace ?? Pace.Fast);
 
-    /// <summary>Gets the actors that used the same client, or an empty list if there are none.</summary>
-    public IReadOnlyList<Actor> Sharing => _proxy.Clients.Find(client => client.Users.Count > 1)?.Users ?? [];
+    /// <inheritdoc cref="Race.NeededMode"/>
+    public Mode NeededMode => Race?.NeededMode ?? Mode;
 
-    private TimeSpan ScenarioTimeout => _options.HangTimeout > MinScenarioTimeout ? _options.HangTimeout : MinScenarioTimeout;
+    private TimeSpan ScenarioTimeout => context.Options.HangTimeout > MinScenarioTimeout ? context.Options.HangTimeout : MinScenarioTimeout;
 
     public Client CreateClient()
     {
-        var client = new Client(_traced, OnCall);
+        var client = new Client(_proxy, OnCall);
         _proxy.Add(client);
         return client;
     }
+
+    /// <summary>Returns the clock. Before the race, it's set to a whole minute, so that time windows end alike in every run.</summary>
+    public TimeProvider GetClock()
+    {
+        if (Interlocked.Exchange(ref _clockRequests, 1) == 0 && !_requested.Task.IsCompleted && !_isDisposed)
+        {
+            context.Server.Rewind();
+        }
+
+        return _isDisposed ? throw new RunEndedException() : _proxy.Clock;
+    }
+
+    public void AddInvariant(Func<Task> invariant) => _invariants.Enqueue(_requested.Task.IsCompleted
+        ? throw new InvalidOperationException($"Call {nameof(ExplorerRun.AddInvariant)} before the race.")
+        : invariant);
 
     public void Own(object value) => _owned.Push(value);
 
@@ -87,7 +97,7 @@ internal sealed class Run : IDisposable
             throw new ArgumentException($"Specify from 1 to {Choice.MaxActors} actors, none of which is null.", nameof(actors));
         }
 
-        return _requested.TrySetResult(([.. actors.Select((body, index) => new Actor(index, body, _proxy.Wake))], returnsFailures))
+        return _requested.TrySetResult(([.. actors.Select((body, index) => new Actor(index, body, _proxy))], returnsFailures))
             ? _ended.Task
             : throw new InvalidOperationException("A run can have only one race. Explore each race in a test of its own.");
     }
@@ -104,74 +114,48 @@ internal sealed class Run : IDisposable
             return Task.CompletedTask;
         }
 
-        var access = new Access(state, _traced is null ? null : CallSite.Find(actor, _traced));
+        var access = new Access(state, _proxy.FindSite(actor));
         actor.Accesses.Enqueue(access);
-        _proxy.Signal();
-        _proxy.Wake();
+        _proxy.SignalAndWake();
         return access.Turn.Task;
     }
 
     /// <summary>Runs the scenario.</summary>
-    /// <param name="start">Starts the scenario on the thread pool.</param>
+    /// <param name="body">The scenario.</param>
     /// <param name="schedule">Chooses the steps.</param>
     /// <param name="maxFaults">The maximum number of faults.</param>
-    /// <param name="needsThreads">Whether each actor starts on a new thread.</param>
-    /// <param name="behaviors">The command sequences of earlier runs. After a new one, the run waits for background work.</param>
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
-    public void Execute(Func<ExplorerRun, Task> start, ISchedule schedule, int maxFaults, bool needsThreads, HashSet<int> behaviors)
+    public void Execute(Func<ExplorerRun, Task> body, ISchedule schedule, int maxFaults)
     {
-        var scenario = start(new ExplorerRun(this));
-        _waiter.Until(Task.WhenAny(scenario, _requested.Task), ScenarioTimeout);
+        var scenario = Task.CompletedTask;
+        _ = WaitFor(() => Task.WhenAny(scenario = start(() => body(new(this))), _requested.Task), ScenarioTimeout);
         if (!_requested.Task.IsCompleted)
         {
-            Failure = GetFailure(scenario, "before") ?? throw new InvalidOperationException(MissingRace);
+            Failure = GetFailure(scenario, "The code before the race") ?? throw new InvalidOperationException(MissingRace);
             CleanUp(scenario);
             return;
         }
 
         var (actors, returnsFailures) = _requested.Task.Result;
-        _waiter.Flush(client => !client.Calls.IsEmpty);
-        (Race, _isRacing) = (new Race(actors, _server, _proxy, _waiter, _options), true);
-        Race.Run(schedule, maxFaults, needsThreads);
-        if (!Race.IsTooLong)
-        {
-            _waiter.WatchForQueuedWork(actors);
-        }
-
-        var known = behaviors.Count;
-        behaviors.UnionWith(Race.Actors.Select(Race.GetBehavior));
-        if (behaviors.Count > known)
-        {
-            _waiter.WatchForLateWork(actors);
-        }
-
-        Results = Array.ConvertAll(actors, RaceResults.GetResult);
-        (_proxy.Resumed, _isRacing) = (null, false);
+        var race = RunRace(actors, schedule, maxFaults);
         if (scenario.IsCompleted)
         {
             throw new InvalidOperationException(MissingRace, scenario.Exception?.InnerException);
         }
 
-        Failure = Race.IsTooLong ? null : RaceResults.FindFailure(Race, returnsFailures);
+        Failure = race.IsTooLong ? null : RaceResults.FindFailure(race, returnsFailures);
         IsUnchecked = Failure is null && !returnsFailures && Results.Any(result => !result.Succeeded);
-        if (Failure is null && !IsUnchecked && !Race.IsTooLong)
+        if (Failure is null && !race.IsTooLong && (HasInvariants || !IsUnchecked))
         {
-            // Wait for the clients to reconnect before the scenario checks the result.
-            _proxy.ServeUnheld();
-            _waiter.Flush(client => client.Users.Any(user => (user.Faults & ~ExplorerFaults.ErrorReply) != ExplorerFaults.None));
-            _isChecking = true;
-            _ended.SetResult(Results);
-            _waiter.Until(scenario, ScenarioTimeout, () => _usesStoppedClient);
-            _isChecking = false;
-            Failure = GetFailure(scenario, "after");
+            Check(scenario);
         }
 
         CleanUp(scenario);
         if (_usesStoppedClient)
         {
             throw new InvalidOperationException(
-                $"After {nameof(ExplorerRun.TryRaceAsync)}, the scenario used the connection of an actor that had crashed. "
-                + "Check the result with a connection that no actor uses.");
+                "After the race, the scenario used the connection of an actor that had crashed. Check the result with the connection that "
+                + $"{nameof(ExplorerRun.AddInvariant)} provides, or with another one that no actor uses.");
         }
     }
 
@@ -180,19 +164,69 @@ internal sealed class Run : IDisposable
         _isDisposed = true;
         _ended.TrySetCanceled();
         _proxy.Dispose();
+        Race?.Actors.ToList().ForEach(actor => actor.Retire());
 
         // Objects remain only if the run was interrupted.
         _ = DisposeOwnedAsync();
     }
 
-    private Failure? GetFailure(Task scenario, string when)
+    private Race RunRace(Actor[] actors, ISchedule schedule, int maxFaults)
+    {
+        _waiter.Flush(client => !client.Calls.IsEmpty);
+        context.Server.CompleteRewind();
+        _proxy.RegisterProfilers();
+        if (Mode.Sharing.HasFlag(Sharing.Connection))
+        {
+            _proxy.Gate.Close();
+        }
+
+        Array.ForEach(actors, actor => actor.NeedsThread = context.History.HasSynchronousActor || schedule is FixedSchedule);
+        (Race, _isRacing) = (new Race(actors, context), true);
+        Race.Run(schedule, maxFaults);
+        _latePace = Race.IsTooLong ? Pace.Fast : new LateWork(Race, context).Watch();
+        Results = Array.ConvertAll(actors, RaceResults.GetResult);
+        (_proxy.Resumed, _isRacing) = (null, false);
+        _proxy.Connections.ToList().ForEach(connection => connection.UnparkAll());
+        _proxy.Gate.Open(includesStopped: false);
+        return Race;
+    }
+
+    /// <summary>Runs the invariants, and then the rest of the scenario unless it's skipped.</summary>
+    private void Check(Task scenario)
+    {
+        // Wait for the clients to reconnect before the scenario checks the result.
+        _proxy.ServeUnheld();
+        _waiter.Flush(client => client.Users.Any(user => (user.Faults & ~ExplorerFaults.ErrorReply) != ExplorerFaults.None));
+        _isChecking = true;
+        foreach (var invariant in _invariants.TakeWhile(_ => Failure is null))
+        {
+            Failure = GetFailure(WaitFor(() => start(invariant), ScenarioTimeout), "An invariant");
+        }
+
+        if (Failure is null && !IsUnchecked)
+        {
+            _ = WaitFor(() => _ended.TrySetResult(Results) ? scenario : Task.CompletedTask, ScenarioTimeout);
+            Failure = GetFailure(scenario, "The code after the race");
+        }
+
+        _isChecking = false;
+    }
+
+    /// <summary>Starts code outside the race, waits for it, and returns its task.</summary>
+    private Task WaitFor(Func<Task> code, TimeSpan timeout)
+    {
+        void AdvanceTo(long time) => new Timekeeper(context).AdvanceTo(time, new(string.Empty), paused: []);
+        return _waiter.UntilScenario(code, timeout, AdvanceTo, () => _isChecking && _usesStoppedClient);
+    }
+
+    private Failure? GetFailure(Task scenario, string subject)
     {
         try
         {
             if (!scenario.IsCompleted)
             {
                 return new(string.Create(
-                    CultureInfo.InvariantCulture, $"The code {when} the race didn't finish within {ScenarioTimeout.TotalSeconds} s."));
+                    CultureInfo.InvariantCulture, $"{subject} didn't finish within {ScenarioTimeout.TotalSeconds} s."));
             }
 
             scenario.GetAwaiter().GetResult();
@@ -200,7 +234,7 @@ internal sealed class Run : IDisposable
         }
         catch (Exception exception)
         {
-            return new($"The code {when} the race threw an exception.", exception);
+            return new($"{subject} threw an exception.", exception);
         }
     }
 
@@ -230,15 +264,16 @@ internal sealed class Run : IDisposable
             _proxy.Listen(client, isListening: true);
         }
 
+        _proxy.Gate.Open(includesStopped: true);
         actors.SelectMany(actor => actor.Accesses).ToList().ForEach(access => access.Turn.TrySetCanceled());
         _ended.TrySetCanceled();
         _proxy.ServeUnheld();
-        _waiter.Until(() => actors.All(actor => actor.IsFinished), UnwindTimeout);
-        _waiter.Until(scenario, _options.HangTimeout);
+        _waiter.Until(() => actors.All(actor => actor.IsFinished || !actor.HasStarted || _proxy.Clock.HasDelay(actor)), UnwindTimeout);
+        _waiter.Until(scenario, context.Options.HangTimeout);
         _ = scenario.Exception;
         if (!_owned.IsEmpty)
         {
-            _waiter.Until(Task.Run(DisposeOwnedAsync), _options.HangTimeout);
+            _ = WaitFor(() => Task.Run(DisposeOwnedAsync), context.Options.HangTimeout);
         }
     }
 

@@ -4,8 +4,10 @@ using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
-/// <summary>Lists the faults that apply to an actor's next step, and performs the step with one of them.</summary>
-internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions options)
+/// <summary>Lists the faults that apply to an actor's next command or access, and performs the step with one of them.</summary>
+/// <param name="context">The run.</param>
+/// <param name="pauseUntil">Advances the clock while all actors are paused.</param>
+internal sealed class Stepper(RunContext context, Action<long, Footprint> pauseUntil)
 {
     /// <summary>The maximum number of writes that a failover undoes.</summary>
     private const int MaxUndoneWrites = 3;
@@ -16,30 +18,22 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
     /// <summary>The data before each of the last writes, with the numbers of their steps.</summary>
     private readonly List<(int Step, Dictionary<Key, SavedKey> Data)> _beforeWrites = [];
 
-    /// <summary>Gets the keys that have had an expiration after a step.</summary>
-    public HashSet<Key> Expiring { get; } = [];
+    private readonly SteppedServer _server = context.Server;
+    private readonly Proxy _proxy = context.Proxy;
 
-    /// <summary>Gets the keys whose expiration an actor has removed on purpose.</summary>
-    public HashSet<Key> Persisted { get; } = [];
-
-    /// <summary>Returns the connection that has an actor's next command, or null if there is none.</summary>
-    public Connection? FindConnection(Actor actor) => proxy.Connections.FirstOrDefault(connection => connection.Next?.Call!.Actor == actor);
-
-    public bool CanStep(Actor actor) => !actor.IsStopped && (!actor.Accesses.IsEmpty || FindConnection(actor) is not null);
+    public bool CanStep(Actor actor) => !actor.IsStopped && (!actor.Accesses.IsEmpty || _proxy.FindConnection(actor) is not null);
 
     /// <summary>Returns the enabled faults that apply to an actor's next step.</summary>
     public IEnumerable<Choice> GetFaults(Actor actor) =>
-        actor.IsHandler ? [] : ListFaults(actor).Where(choice => options.Faults.HasFlag(choice.Fault));
+        CanStep(actor) ? ListFaults(actor).Where(choice => context.Options.Faults.HasFlag(choice.Fault)) : [];
 
     /// <summary>Performs a step.</summary>
     /// <param name="actor">The actor.</param>
     /// <param name="choice">The actor's fault.</param>
-    /// <param name="number">The number of the step.</param>
-    /// <param name="canFailOver">Whether a later step can undo this one.</param>
-    public Step Perform(Actor actor, Choice choice, int number, bool canFailOver)
+    /// <param name="undoNumber">The number of the step if a failover can undo it; otherwise, null.</param>
+    public Step Perform(Actor actor, Choice choice, int? undoNumber)
     {
-        proxy.Resumed = actor;
-        if (FindConnection(actor) is not { } connection)
+        if (_proxy.FindConnection(actor) is not { } connection)
         {
             actor.Accesses.TryDequeue(out var access);
             var footprint = new Footprint($"(access {access!.State})") { Writes = { $"state {access.State}" } };
@@ -49,21 +43,28 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
             }
 
             access.Turn.SetResult();
-            return new(choice, footprint, access.Site);
+            return new(choice, footprint, access.Site) { IsAccess = true };
         }
 
         var request = connection.Next!;
         var step = new Step(choice, new(request.Name), request.Call!.Site)
         {
             Request = request,
-            IsPipelined = connection.Held.Skip(1).Any(next => next.Call?.Actor == actor),
+            Keys = [.. request.GetKeys(connection.Database)],
+            IsPipelined = connection.Count(actor) > 1,
         };
         step = step with { Detail = ChangeData(connection, choice, step.Footprint) };
-        var before = canFailOver && request.MayWrite ? server.Save() : null;
+        foreach (var key in step.Keys.Where(key => _server.GetExpiration(key) > 0))
+        {
+            step.Footprint.UsesClock = true;
+            context.TryAllowExpiration(key, _server.GetExpiration(key)!.Value);
+        }
+
+        var before = undoNumber is not null && request.MayWrite ? _server.Save() : null;
         step = step with { Reply = Execute(connection, choice.Fault, step.Footprint) };
         if (before is not null && step.Footprint.Writes.Count > 0)
         {
-            _beforeWrites.Add((number, before));
+            _beforeWrites.Add((undoNumber!.Value, before));
             _beforeWrites.RemoveRange(0, Math.Max(_beforeWrites.Count - MaxUndoneWrites, 0));
             step.Footprint.Writes.Add(History);
         }
@@ -74,21 +75,22 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
     /// <summary>Stops an actor and the actors that share its clients, and closes their server sessions.</summary>
     public void Crash(Actor actor, Footprint footprint)
     {
-        actor.IsStopped = true;
-        foreach (var client in proxy.Clients.Where(client => client.Users.Contains(actor)))
+        actor.Stop(isBystander: false);
+        footprint.IsGlobal |= _proxy.Gate.IsClosed;
+        foreach (var client in _proxy.Clients.Where(client => client.Users.Contains(actor)))
         {
             footprint.IsGlobal |= client.Users.Count > 1 || client.Channels.Count > 0;
-            client.Users.ToList().ForEach(user => user.IsStopped = true);
+            client.Users.ToList().ForEach(user => user.Stop(isBystander: true));
             client.Connections.ForEach(connection => connection.Server.Dispose());
         }
 
-        server.Run();
+        _server.Run();
     }
 
     private IEnumerable<Choice> ListFaults(Actor actor)
     {
         Choice With(ExplorerFaults fault, int variant = 1) => new(actor.Index, fault, variant);
-        if (FindConnection(actor) is not { Next: { } request } connection)
+        if (_proxy.FindConnection(actor) is not { Next: { } request } connection)
         {
             return [With(ExplorerFaults.Crash)];
         }
@@ -102,8 +104,8 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
             : []);
         foreach (var (index, key) in request.GetKeys(connection.Database).Index())
         {
-            var expiresAt = server.GetExpiration(key);
-            var canExpire = expiresAt > 0 && expiresAt - server.Now <= options.MaxPause.TotalMilliseconds;
+            var expiresAt = _server.GetExpiration(key);
+            var canExpire = expiresAt > 0 && context.TryAllowExpiration(key, expiresAt.Value);
             faults.AddRange(canExpire ? [With(ExplorerFaults.Expiration, index + 1)] : []);
             faults.AddRange(expiresAt is null ? [] : [With(ExplorerFaults.Eviction, index + 1)]);
         }
@@ -119,7 +121,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         {
             var undone = _beforeWrites[^choice.Variant..];
             _beforeWrites.Clear();
-            server.Restore(undone[0].Data);
+            _server.Restore(undone[0].Data);
             return $"undoes {string.Join(", ", undone.Select(write => write.Step))}";
         }
 
@@ -131,11 +133,11 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         var key = connection.Next!.GetKeys(connection.Database).ElementAt(choice.Variant - 1);
         if (choice.Fault == ExplorerFaults.Eviction)
         {
-            server.Delete(key);
+            _server.Delete(key);
         }
         else
         {
-            server.AdvanceTo(server.GetExpiration(key)!.Value + 1);
+            pauseUntil(_server.GetExpiration(key)!.Value + 1, footprint);
         }
 
         return $"of {Text.Shorten(key.Name)}";
@@ -155,8 +157,7 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
         }
         else if (fault != ExplorerFaults.DropRequest)
         {
-            connection.Forward();
-            server.Run(footprint, seed: (request.Call!.Actor!.Index * Race.MaxSteps) + request.Call.Actor.Steps++);
+            connection.Forward(footprint, seed: (request.Call!.Actor!.Index * Race.MaxSteps) + request.Call.Actor.Steps++);
             reply = connection.Server.TakeOutput();
             if (request.Name == "XREADGROUP" && reply is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..])
             {
@@ -166,29 +167,26 @@ internal sealed class Stepper(SteppedServer server, Proxy proxy, ExplorerOptions
 
             footprint.Reads.UnionWith(keys.Select(key => $"{key}"));
             footprint.IsGlobal |= request.IsSubscription;
-            Persisted.UnionWith(request.Queued.Prepend(request).Any(one => one.Name == "PERSIST") ? keys : []);
-            Expiring.UnionWith(keys.Where(key => server.GetExpiration(key) > 0));
+            footprint.UsesClock |= request.MayReadTime || Array.Exists(keys, key => _server.GetExpiration(key) > 0);
         }
 
-        proxy.Deliver(footprint);
-        foreach (var user in fault is ExplorerFaults.None or > ExplorerFaults.Default ? [] : connection.Client.Users)
-        {
-            user.Faults |= fault;
-        }
-
+        _proxy.Deliver(footprint);
+        request.Call!.Actor!.Faults |= fault & ExplorerFaults.Default;
         if (fault == ExplorerFaults.Crash)
         {
             Crash(request.Call!.Actor!, footprint);
         }
         else if (fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
         {
+            // The reset also fails the commands that other actors have sent on the connection.
+            connection.Client.Users.Where(user => connection.Count(user) > 0).ToList().ForEach(user => user.Faults |= fault);
             footprint.IsGlobal |= connection.Client.Users.Count > 1 || connection.Client.Channels.Count > 0;
             connection.Client.IsReconnecting = true;
-            proxy.Close(connection);
+            _proxy.Close(connection);
         }
         else
         {
-            proxy.Send(connection, reply);
+            _proxy.Send(connection, reply);
         }
 
         return reply;

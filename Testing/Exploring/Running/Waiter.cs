@@ -8,7 +8,7 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// that it queues is tracked by <see cref="PoolWork"/>. A period of quiet covers the remaining background work, such as that of timers.
 /// Nothing here depends on the rest of the process being idle.
 /// </remarks>
-internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan hangTimeout, CancellationToken cancellationToken)
+internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, CancellationToken cancellationToken)
 {
     /// <summary>
     /// The maximum time that one poll counts toward a timeout. This prevents timeouts while a debugger is paused or the machine is busy.
@@ -19,8 +19,13 @@ internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan han
     /// <summary>The time to wait for the exploration's work items before they're abandoned.</summary>
     private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Gets a value indicating whether an actor's queued work sent a command or declared an access after the race.</summary>
-    public bool HasSeenQueuedWork { get; private set; }
+    /// <summary>The time for which the code before or after the race must be idle before its delay elapses.</summary>
+    private static readonly TimeSpan DelayIdleTime = TimeSpan.FromMilliseconds(10);
+
+    private readonly Pace _pace = mode.Pace;
+
+    /// <summary>Gets the time after which an idle actor stalls.</summary>
+    public TimeSpan Stall => mode.GetStall(hangTimeout);
 
     /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
     public bool HasSeenLateWork { get; private set; }
@@ -54,49 +59,45 @@ internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan han
         return Until(() => task.IsCompleted || condition?.Invoke() == true, timeout);
     }
 
-    /// <summary>Determines whether an actor has finished, or is waiting for its turn or for a blocking command.</summary>
-    public bool IsWaiting(Actor actor) => actor.IsFinished || CountWaiting(actor) > 0;
+    /// <summary>Runs code before or after the race. Whenever that code is idle, the clock advances to its next delay.</summary>
+    public Task UntilScenario(Func<Task> start, TimeSpan timeout, Action<long> advanceTo, Func<bool> condition)
+    {
+        var (end, earlier, task) = (Waited + timeout, proxy.Clock.Timers, start());
+        bool IsDone() => task.IsCompleted || condition();
+        VirtualTimer? FindDelay() => proxy.Clock.Timers.Where(timer => timer is { Owner: null, IsTimeout: false } && !earlier.Contains(timer))
+            .MinBy(timer => timer.Due);
+        while (Waited < end && Until(task, end - Waited, () => IsDone() || FindDelay() is not null) && !IsDone())
+        {
+            // A blocked thread may be waiting for a host that is starting on another thread, so it gets more time.
+            var traffic = proxy.Traffic;
+            WaitForPool(IsDone);
+            if (!Until(() => IsDone() || traffic != proxy.Traffic, proxy.Pool.HasThreads ? PoolTimeout : DelayIdleTime)
+                && IsQuiet([], Pace.Careful.Quiet) && !IsDone() && FindDelay() is { } delay)
+            {
+                advanceTo(delay.Due);
+            }
+        }
 
-    /// <summary>Returns the number of an actor's accesses and commands that are waiting for their turn or for data.</summary>
-    public int CountWaiting(Actor actor) => actor.Accesses.Count + proxy.Connections.Sum(connection =>
-        connection.Held.Count(request => request.Call?.Actor == actor)
-        + (connection.IsBlocked && connection.Client.Users.Contains(actor) ? 1 : 0));
+        return task;
+    }
+
+    /// <summary>Determines whether an actor has finished, or is waiting for its turn, a blocking command, or a virtual delay.</summary>
+    public bool IsWaiting(Actor actor) => actor.IsFinished || proxy.CountWaiting(actor) > 0 || proxy.Clock.HasDelay(actor);
 
     /// <summary>Waits until every actor is waiting, has stopped or has stalled, and no command is on its way.</summary>
-    /// <param name="actors">The actors that have started.</param>
+    /// <param name="actors">The actors.</param>
     /// <param name="mayHaveBackgroundWork">Whether the last step can have resumed code that no actor is waiting for.</param>
     public void Settle(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
     {
-        for (var end = Waited + hangTimeout; ;)
+        var stalled = actors.Where(actor => actor.IsStalled).ToList();
+        SettleOnce(actors, mayHaveBackgroundWork);
+        if (stalled.FindAll(actor => actor is { IsStalled: true, IsStopped: false, MayHaveResumed: true }) is [_, ..] resumed)
         {
-            bool IsBusy(Actor actor) => !actor.IsStopped && !actor.IsStalled && !IsWaiting(actor);
-            var signals = proxy.Signals;
-            if (!Until(() => !actors.Any(IsBusy), pace.Stall)
-                && (Waited > end || (IsQuiet(actors, Pace.Careful.Quiet) && signals == proxy.Signals)))
-            {
-                actors.Where(IsBusy).ToList().ForEach(actor => actor.IsStalled = true);
-            }
-
-            foreach (var actor in actors.Where(actor => actor.IsRunning))
-            {
-                actor.IsWatched = true;
-                Until(() => !actor.IsRunning, pace.Stall);
-                actor.IsWatched = false;
-            }
-
-            proxy.Pump(milliseconds: 0);
-            mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled)
-                || proxy.Clients.Exists(client => client.Users.Count > 1);
-            foreach (var actor in actors)
-            {
-                actor.IsStalled &= !IsWaiting(actor);
-            }
-
-            if (!actors.Any(IsBusy) && (Waited > end || HasSettled(actors, mayHaveBackgroundWork)))
-            {
-                return;
-            }
+            resumed.ForEach(actor => actor.IsStalled = false);
+            SettleOnce(actors, mayHaveBackgroundWork: true);
         }
+
+        proxy.RegisterProfilers();
     }
 
     /// <summary>Waits until the selected clients have sent everything. Returns false if one of them can't be flushed.</summary>
@@ -125,31 +126,71 @@ internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan han
         return canFlush;
     }
 
-    /// <summary>Detects work that is still queued after a race at the fast pace. Other paces wait for such work after each step.</summary>
-    public void WatchForQueuedWork(IReadOnlyList<Actor> actors)
+    /// <summary>Serves the clients until the exploration's work items have returned or are blocked, or a condition is true.</summary>
+    public void WaitForPool(Func<bool>? condition = null)
     {
-        if (pace == Pace.Fast)
+        proxy.Pool.OnReturned = proxy.Wake;
+        if (!Until(() => proxy.Pool.IsIdle || condition?.Invoke() == true, PoolTimeout))
         {
-            WaitForPool();
-            HasSeenQueuedWork = !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => !actor.IsStopped && CountWaiting(actor) > 0);
+            // Exclude this wait from the caller's timeout, so that an actor doesn't appear to hang.
+            Waited -= PoolTimeout;
+            proxy.Pool.Abandon();
         }
+
+        proxy.Pool.OnReturned = null;
     }
 
-    /// <summary>Waits briefly after a race to detect delayed background work.</summary>
-    public void WatchForLateWork(IReadOnlyList<Actor> actors)
+    private void SettleOnce(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
     {
-        var signals = proxy.Signals;
-        HasSeenLateWork |= actors.All(actor => !actor.IsStopped) && Until(() => signals != proxy.Signals, Pace.Slow.Quiet);
+        bool IsBusy(Actor actor) => actor is { HasStarted: true, IsStopped: false, IsStalled: false } && !IsWaiting(actor);
+        bool HasShortDelay() => actors.Any(actor => IsBusy(actor) && actor.RealTimers.Delays.Any(delay => delay <= Pace.Fast.Stall));
+        for (var end = Waited + hangTimeout; ;)
+        {
+            var signals = proxy.Signals;
+            if (!Until(() => !actors.Any(IsBusy), Stall)
+                && (Waited > end || (!HasShortDelay() && IsQuiet(actors, Pace.Careful.Quiet) && signals == proxy.Signals)))
+            {
+                actors.Where(IsBusy).ToList().ForEach(actor => actor.Stall());
+            }
+
+            foreach (var actor in actors.Where(actor => actor.IsRunning))
+            {
+                // A call may be waiting for its client to reconnect.
+                proxy.Clients.FindAll(client => client.IsReconnecting && client.Users.Contains(actor) && !actor.IsExecuting)
+                    .ForEach(client => proxy.Listen(client, isListening: true));
+                actor.IsWatched = true;
+                Until(() => !actor.IsRunning, _pace.Stall);
+                actor.IsWatched = false;
+            }
+
+            if (actors.Any(actor => !actor.IsStopped && proxy.Clock.HasDelay(actor)))
+            {
+                WaitForPool();
+            }
+
+            proxy.Pump(milliseconds: 0);
+            mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled)
+                || (!proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1));
+            foreach (var actor in actors)
+            {
+                actor.IsStalled &= !IsWaiting(actor);
+            }
+
+            if (!actors.Any(IsBusy) && (Waited > end || HasSettled(actors, mayHaveBackgroundWork)))
+            {
+                return;
+            }
+        }
     }
 
     private bool HasSettled(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
     {
         if (mayHaveBackgroundWork)
         {
-            return IsQuiet(actors, pace.OrSlower(Pace.Careful).Quiet);
+            return IsQuiet(actors, _pace.OrSlower(Pace.Careful).Quiet);
         }
 
-        var isQuiet = pace.Quiet == TimeSpan.Zero || IsQuiet(actors, pace.Quiet);
+        var isQuiet = _pace.Quiet == TimeSpan.Zero || IsQuiet(actors, _pace.Quiet);
         HasSeenLateWork |= !isQuiet;
         return isQuiet;
     }
@@ -164,19 +205,5 @@ internal sealed class Waiter(Proxy proxy, PoolWork pool, Pace pace, TimeSpan han
         Flush(client => !client.Calls.IsEmpty && client.CanFlush);
         Until(() => signals != proxy.Signals, time);
         return signals == proxy.Signals && !actors.Any(actor => actor.IsRunning);
-    }
-
-    /// <summary>Serves the clients until the exploration's work items have returned or are blocked, or a condition is true.</summary>
-    private void WaitForPool(Func<bool>? condition = null)
-    {
-        pool.OnReturned = proxy.Wake;
-        if (!Until(() => pool.IsIdle || condition?.Invoke() == true, PoolTimeout))
-        {
-            // Exclude this wait from the caller's timeout, so that an actor doesn't appear to hang.
-            Waited -= PoolTimeout;
-            pool.Abandon();
-        }
-
-        pool.OnReturned = null;
     }
 }

@@ -24,23 +24,20 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
 
     public bool IsFault => Fault != ExplorerFaults.None;
 
-    public string FaultName => IsFault ? FaultNames[Fault] : string.Empty;
+    public string FaultName => IsFault ? FaultNames.GetValueOrDefault(Fault, "fault") : string.Empty;
 
     public static string GetActorName(int actor) =>
         actor < MaxActors ? $"{(char)('A' + actor)}" : string.Create(CultureInfo.InvariantCulture, $"M{actor - MaxActors + 1}");
 
-    /// <summary>Returns the token of a run, such as <c>A.B.A-drop-reply</c>.</summary>
-    public static string Format(IEnumerable<Choice> choices) => string.Join('.', choices);
-
-    /// <summary>Returns the choices in a token.</summary>
-    /// <exception cref="FormatException">The text isn't a token.</exception>
-    public static Choice[] Parse(string token) =>
-        Array.ConvertAll(token.Trim().Trim('"').Split('.', StringSplitOptions.RemoveEmptyEntries), ParseChoice);
+    /// <summary>Returns a placeholder for the faults of an actor whose next command isn't known until the actor is chosen.</summary>
+    public static Choice WithUnknownFault(int actor) => new(actor, ExplorerFaults.All);
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture, $"{GetActorName(Actor)}{(IsFault ? "-" : null)}{FaultName}{(Variant > 1 ? Variant : null)}");
 
-    private static Choice ParseChoice(string text)
+    /// <summary>Parses one step of a replay token.</summary>
+    /// <exception cref="FormatException">The text isn't a step.</exception>
+    public static Choice Parse(string text)
     {
         var name = text.AsSpan(1).TrimEnd("0123456789").ToString();
         var number = int.TryParse(text.AsSpan(1 + name.Length), CultureInfo.InvariantCulture, out var parsed) ? parsed : 1;

@@ -8,15 +8,8 @@ namespace RedisTopologies.Testing.Exploring.Search;
 /// <param name="reduces">Whether to skip equivalent runs.</param>
 internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
 {
-    /// <summary>The maximum number of names that are remembered. Further names are treated as if they changed in each run.</summary>
-    private const int MaxNames = 100_000;
-
-    private const int SeveralRuns = -1;
-
     private readonly List<Node> _path = [];
-
-    /// <summary>Maps each name to the run in which it appeared, or to <see cref="SeveralRuns"/>.</summary>
-    private readonly Dictionary<string, int> _runsByName = new(StringComparer.Ordinal);
+    private readonly NameHistory _names = new();
     private int _run;
     private int _step;
 
@@ -43,13 +36,24 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
         return IsOnPath ? _path[_step].Choice : offers.First(offer => !offer.IsFault);
     }
 
-    public void Record(Footprint footprint)
+    public Choice ChooseFault(IReadOnlyList<Choice> faults)
     {
-        foreach (var name in footprint.Used.Where(name => _runsByName.Count < MaxNames || _runsByName.ContainsKey(name)))
+        var node = _path[_step];
+        if (node.Choice == Choice.WithUnknownFault(node.Choice.Actor))
         {
-            _runsByName[name] = _runsByName.GetValueOrDefault(name, _run) == _run ? _run : SeveralRuns;
+            _hasLeftPath = !node.TryExpand(faults);
+        }
+        else if (!faults.Contains(node.Choice))
+        {
+            Diverge($"the step {node.Choice} was no longer possible");
         }
 
+        return IsOnPath ? node.Choice : new(node.Choice.Actor);
+    }
+
+    public void Record(Footprint footprint)
+    {
+        _names.Add(_run, footprint, IsOnPath ? _path[_step].Footprint : null);
         if (IsOnPath && _path[_step] is { Footprint: { } earlier } node && earlier.Name != footprint.Name)
         {
             Diverge($"{Choice.GetActorName(node.Choice.Actor)} sent {footprint.Name} instead of {earlier.Name}");
@@ -80,7 +84,7 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
     /// <summary>Records a divergence, and skips the runs below the current step so that the search can continue.</summary>
     private void Diverge(string difference)
     {
-        var where = _step == 0 ? "At the start" : $"After {Choice.Format(_path.Take(_step).Select(node => node.Choice))}";
+        var where = _step == 0 ? "At the start" : $"After {string.Join('.', _path.Take(_step).Select(node => node.Choice))}";
         (Divergence, _hasLeftPath) = (Divergence ?? $"{where}, {difference}.", true);
         _path.RemoveRange(_step + 1, _path.Count - _step - 1);
         _path[_step].Footprint = new(string.Empty) { IsGlobal = true };
@@ -88,21 +92,16 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
 
     /// <summary>Returns the steps that stay asleep after a node's current step.</summary>
     private Dictionary<Choice, Footprint> GetSleeping(Node parent) => parent.Tried
-        .Where(tried => tried.Key.Actor != parent.Choice.Actor && !tried.Value.ConflictsWith(parent.Footprint!, MayBeSame))
+        .Where(tried => tried.Key.Actor != parent.Choice.Actor && tried.Value.CanSwapWith(parent.Footprint!, _names.MayBeSame))
         .ToDictionary();
-
-    /// <summary>
-    /// Determines whether two names may refer to the same state. A name that appears in only one run may be random, such as a key that
-    /// contains a GUID.
-    /// </summary>
-    private bool MayBeSame(string first, string second) =>
-        first == second || (_runsByName.GetValueOrDefault(first) != SeveralRuns && _runsByName.GetValueOrDefault(second) != SeveralRuns);
 
     /// <summary>Represents a point in a run at which a step is chosen.</summary>
     /// <param name="offers">The possible steps.</param>
     /// <param name="tried">The steps that don't need to be taken, because they're asleep or have been explored.</param>
     private sealed class Node(IReadOnlyList<Choice> offers, Dictionary<Choice, Footprint> tried)
     {
+        private IReadOnlyList<Choice> _candidates = [.. offers];
+
         public IReadOnlyList<Choice> Offers => offers;
 
         public Dictionary<Choice, Footprint> Tried => tried;
@@ -119,8 +118,20 @@ internal sealed class DepthFirstSearch(bool reduces = true) : ISchedule
                 (tried[Choice], Footprint) = (Footprint, null);
             }
 
-            Choice = offers.FirstOrDefault(offer => !tried.ContainsKey(offer), Choice);
-            return offers.Any(offer => !tried.ContainsKey(offer));
+            return TryChoose(_candidates);
+        }
+
+        /// <summary>Replaces the current placeholder with its faults. Returns false if the actor has no step left to try.</summary>
+        public bool TryExpand(IReadOnlyList<Choice> faults)
+        {
+            _candidates = [.. _candidates.SelectMany(candidate => candidate == Choice ? faults : [candidate])];
+            return TryChoose([.. faults, new(Choice.Actor)]);
+        }
+
+        private bool TryChoose(IReadOnlyList<Choice> choices)
+        {
+            Choice = choices.FirstOrDefault(choice => !tried.ContainsKey(choice), Choice);
+            return choices.Any(choice => !tried.ContainsKey(choice));
         }
     }
 }

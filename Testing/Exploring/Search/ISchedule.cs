@@ -10,6 +10,11 @@ internal interface ISchedule
     /// <param name="offers">The possible steps. There is at least one without a fault.</param>
     Choice Choose(IReadOnlyList<Choice> offers);
 
+    /// <summary>Completes the choice of a fault, if the chosen actor was offered with <see cref="Choice.WithUnknownFault"/>.</summary>
+    /// <param name="faults">The faults that apply to the actor's command.</param>
+    /// <returns>One of the faults, or the actor's step without a fault.</returns>
+    Choice ChooseFault(IReadOnlyList<Choice> faults);
+
     /// <summary>Records the footprint of the chosen step.</summary>
     void Record(Footprint footprint);
 }
@@ -26,10 +31,17 @@ internal sealed class FixedSchedule(IReadOnlyList<Choice> choices, int firstActo
 
     public Choice Choose(IReadOnlyList<Choice> offers)
     {
-        _hasDiverged |= _step < choices.Count && !offers.Contains(choices[_step]);
+        _hasDiverged |= _step < choices.Count && !offers.Contains(choices[_step])
+            && !offers.Contains(Choice.WithUnknownFault(choices[_step].Actor));
         return _step < choices.Count && !_hasDiverged
             ? choices[_step++]
             : offers.Where(offer => !offer.IsFault).MinBy(offer => (offer.Actor < firstActor, offer.Actor));
+    }
+
+    public Choice ChooseFault(IReadOnlyList<Choice> faults)
+    {
+        _hasDiverged = !faults.Contains(choices[_step - 1]);
+        return _hasDiverged ? new(choices[--_step].Actor) : choices[_step - 1];
     }
 
     public void Record(Footprint footprint)

@@ -9,8 +9,15 @@ internal static partial class Text
     public const int MaxLength = 32;
 
     /// <summary>Matches a word that is long enough to be an ID or a timestamp, including GUIDs and Base64.</summary>
-    [GeneratedRegex("[0-9A-Za-z+/=_-]{20,}|[0-9A-Za-z]{8,}", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    [GeneratedRegex("[0-9A-Za-z+/=_-]{20,}|[0-9A-Za-z]{8,}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
     private static partial Regex Identifier { get; }
+
+    /// <summary>Matches a GUID, a long hexadecimal number, or a decimal number.</summary>
+    [GeneratedRegex("[0-9A-Fa-f]{8,}(-[0-9A-Fa-f]{4,})*|[0-9]+", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
+    private static partial Regex Number { get; }
+
+    /// <summary>Replaces every GUID and number in a name with <c>*</c>.</summary>
+    public static string GetPattern(string name) => Number.Replace(name, "*");
 
     /// <summary>Replaces the IDs and timestamps that can differ from run to run with <c>*</c>.</summary>
     public static string Mask(string text) =>

@@ -26,6 +26,7 @@ internal sealed class SteppedServer : IDisposable
     private readonly RedisServer _server;
     private readonly FootprintRecorder _recorder;
     private readonly (MemorySocket Socket, Session Session) _admin;
+    private long _rewound;
 
     public SteppedServer()
     {
@@ -47,18 +48,15 @@ internal sealed class SteppedServer : IDisposable
 
     public Command? FindCommand(in RespRequest request) => _server.Commands.Find(request);
 
-    /// <summary>
-    /// Deletes all data, and sets the clock to the current time. Returns false if the clock is already ahead of that time.
-    /// </summary>
+    /// <summary>Deletes all data, and sets the clock to the current time. Returns false if a client has shut down the server.</summary>
     public bool TryReset()
     {
-        var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        if (now < Now || _server.Context.IsStopped)
+        if (_server.Context.IsStopped)
         {
             return false;
         }
 
-        _machine.Now = now;
+        (_machine.Now, _rewound) = (TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), 0);
         Run(seed: -1);
         Execute(0, "FLUSHALL");
         Execute(0, "SCRIPT", "FLUSH");
@@ -100,6 +98,24 @@ internal sealed class SteppedServer : IDisposable
         {
             Execute(key.Key.Database, "EXISTS", key.Key.Name);
             footprint?.Writes.Add($"{key.Key}");
+        }
+    }
+
+    /// <summary>Sets the clock back to the start of the minute. Any thread can call this method.</summary>
+    public void Rewind()
+    {
+        var distance = Now % TimeSpan.MillisecondsPerMinute;
+        _machine.Now -= distance;
+        Interlocked.Add(ref _rewound, distance);
+    }
+
+    /// <summary>Restores the TTLs that the keys had before <see cref="Rewind"/>.</summary>
+    public void CompleteRewind()
+    {
+        var distance = Interlocked.Exchange(ref _rewound, 0);
+        foreach (var (key, expiresAt) in distance == 0 ? [] : ListKeys().Where(key => key.Value > 0))
+        {
+            Execute(key.Database, "PEXPIREAT", key.Name, (expiresAt - distance).ToString(CultureInfo.InvariantCulture));
         }
     }
 

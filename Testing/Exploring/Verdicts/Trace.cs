@@ -3,7 +3,7 @@ using RedisLib.Resp;
 using RedisTopologies.Testing.Exploring.Running;
 using RedisTopologies.Testing.Exploring.Search;
 
-namespace RedisTopologies.Testing.Exploring;
+namespace RedisTopologies.Testing.Exploring.Verdicts;
 
 /// <summary>Describes a run as a table of its steps.</summary>
 internal static class Trace
@@ -43,7 +43,7 @@ internal static class Trace
     [
         (index + 1).ToString(CultureInfo.InvariantCulture),
         Choice.GetActorName(step.Choice.Actor),
-        Text.Shorten(step.Request?.ToString() ?? step.Footprint.Name, MaxCommandLength),
+        Text.Shorten(step.Request?.ToString() ?? $"{step.Footprint.Name} {step.Length}".TrimEnd(), MaxCommandLength),
         step.Request is null || step.Choice.Fault == ExplorerFaults.DropRequest
             ? string.Empty
             : Text.Shorten(GetReply(step.Reply), MaxReplyLength),

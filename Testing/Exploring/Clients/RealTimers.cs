@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Testing.Exploring.Clients;
+
+/// <summary>Tracks the one-shot system timers that an actor starts. The explorer can observe them, but can't control them.</summary>
+internal sealed class RealTimers
+{
+    /// <summary>The maximum number of timers that are tracked.</summary>
+    private const int MaxTimers = 1000;
+
+    /// <summary>The time after which an overdue timer counts as canceled. The runtime doesn't report cancellation.</summary>
+    private static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentDictionary<long, (long Start, TimeSpan Length, bool IsDelay)> _timers = new(concurrencyLevel: 1, capacity: 3);
+    private volatile bool _hasFired;
+    private long _markedAt;
+
+    /// <summary>Gets a value indicating whether a timer that was pending at the last call to <see cref="Mark"/> has elapsed.</summary>
+    public bool HasFired => _hasFired;
+
+    /// <summary>Gets the lengths of the delays that may still elapse. Timeouts are excluded, because most are canceled.</summary>
+    public IEnumerable<TimeSpan> Delays => _timers.Select(timer => timer.Value)
+        .Where(timer => timer.IsDelay && Stopwatch.GetElapsedTime(timer.Start) < timer.Length + MaxLateness).Select(timer => timer.Length);
+
+    public void Mark() => (_markedAt, _hasFired) = (Stopwatch.GetTimestamp(), false);
+
+    public void OnStarted(long id, TimeSpan length)
+    {
+        if (_timers.Count < MaxTimers)
+        {
+            _timers[id] = (Stopwatch.GetTimestamp(), length, IsDelay());
+        }
+    }
+
+    /// <summary>Records that the current thread is about to run a timer's callback, and tracks that callback as a work item.</summary>
+    public void OnFired(long id, PoolWork pool)
+    {
+        if (_timers.TryGetValue(id, out var timer))
+        {
+            pool.Enter();
+            _hasFired |= timer.Start <= Volatile.Read(ref _markedAt);
+            _timers.TryRemove(id, out _);
+        }
+    }
+
+    /// <summary>Determines from the call stack whether a new timer is a delay, as opposed to a timeout or a timer of a client.</summary>
+    private static bool IsDelay() => new StackTrace().GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>()
+        .Where(type => type.Assembly != typeof(RealTimers).Assembly)
+        .FirstOrDefault(type => type.Assembly != typeof(object).Assembly || VirtualTimer.IsTimeoutSource(type)) is { } creator
+        && creator.Assembly != typeof(ConnectionMultiplexer).Assembly && creator.Namespace?.Split('.')[0] != nameof(System);
+}

@@ -1,0 +1,61 @@
+using RedisTopologies.Testing.Exploring.Clients;
+
+namespace RedisTopologies.Testing.Exploring.Running;
+
+/// <summary>Detects background work that the actors have left behind after a race.</summary>
+internal sealed class LateWork(Race race, RunContext context)
+{
+    /// <summary>The number of different delays that an exploration waits for. Further delays cause a warning.</summary>
+    private const int MaxDelays = 4;
+
+    private readonly Actor[] _actors = [.. race.Actors.Where(actor => !actor.IsStopped)];
+    private readonly Waiter _waiter = context.Waiter;
+
+    /// <summary>Waits for late work, and returns the fastest pace at which that work would have been part of the race.</summary>
+    public Pace Watch()
+    {
+        // The other paces wait for queued work after each step.
+        if (context.Mode.Pace == Pace.Fast)
+        {
+            _waiter.WaitForPool();
+            if (!_waiter.Flush(client => !client.Calls.IsEmpty) || _actors.Any(actor => context.Proxy.CountWaiting(actor) > 0))
+            {
+                return Pace.Careful;
+            }
+        }
+
+        var known = context.History.Behaviors.Count;
+        context.History.Behaviors.UnionWith(race.Actors.Select(race.GetBehavior));
+        var (signals, isNew) = (context.Proxy.Signals, context.History.Behaviors.Count > known && _actors.Length == race.Actors.Count);
+        return WatchDelays()
+            ?? (isNew && _waiter.Until(() => signals != context.Proxy.Signals, Pace.Slow.Quiet - context.Mode.Pace.Quiet) ? Pace.Slow : Pace.Fast);
+    }
+
+    /// <summary>Waits for the actors' real delays. Returns the needed pace if a delay leads to a command; otherwise, null.</summary>
+    private Pace? WatchDelays()
+    {
+        var known = context.History.Delays;
+        foreach (var (actor, delay) in _actors.SelectMany(actor => actor.RealTimers.Delays.Select(delay => (actor, delay))).OrderBy(one => one.delay))
+        {
+            if (!known.ContainsKey(delay) && known.Count < MaxDelays && delay <= context.Options.HangTimeout)
+            {
+                _waiter.Until(() => !actor.RealTimers.Delays.Contains(delay), delay + context.Mode.Pace.Stall);
+                _waiter.Settle(race.Actors, mayHaveBackgroundWork: true);
+                known[delay] = _actors.Any(other => context.Proxy.CountTurns(other) > 0);
+            }
+
+            if (!known.TryGetValue(delay, out var sendsCommand))
+            {
+                context.AddGaps(GapKind.PendingTimer, [actor]);
+            }
+            else if (sendsCommand)
+            {
+                var isShort = 2 * delay <= Pace.Slowest.Quiet && context.Mode.Pace != Pace.Slowest;
+                context.AddGaps(GapKind.DelayedWork, isShort ? [] : [actor]);
+                return isShort ? context.Mode.Pace.Slower : Pace.Fast;
+            }
+        }
+
+        return null;
+    }
+}

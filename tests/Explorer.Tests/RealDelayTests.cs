@@ -1,0 +1,97 @@
+using RedisTopologies.Testing;
+using StackExchange.Redis;
+
+namespace Explorer.Tests;
+
+/// <summary>Explores code with real delays, which must never make a partial search pass.</summary>
+[Trait("Duration", "Long")]
+public sealed class RealDelayTests
+{
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(400);
+
+    [Fact]
+    public async Task A_slow_actor_can_still_go_first()
+    {
+        var failure = await Explore.FailsAsync(
+            async run =>
+            {
+                var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+                await run.RaceAsync(
+                    () => Task.WhenAll(a.StringAppendAsync("order", "a"), a.StringAppendAsync("order", "a")), () => AppendLaterAsync(b, Delay));
+                Assert.NotEqual("aba", $"{await a.StringGetAsync("order")}");
+            },
+            Explore.NoFaults);
+
+        Assert.Equal("A.B.A", failure.Token);
+    }
+
+    [Fact]
+    public Task An_abandoned_retry_is_incomplete() => AssertIncompleteAsync("Actor A didn't finish", ExplorerFaults.DropReply, async run =>
+    {
+        var db = await run.OpenAsync();
+        await run.TryRaceAsync(async () => await (await Record.ExceptionAsync(() => db.StringAppendAsync("order", "b")) is null
+            ? Task.CompletedTask
+            : AppendLaterAsync(db, TimeSpan.FromHours(1))));
+    });
+
+    [Fact]
+    public Task Delayed_background_work_is_incomplete() => AssertIncompleteAsync("background work", ExplorerFaults.None, async run =>
+    {
+        var db = await run.OpenAsync();
+        await run.RaceAsync(async () =>
+        {
+            await db.KeyDeleteAsync("order");
+            _ = Record.ExceptionAsync(() => AppendLaterAsync(db, Delay));
+        });
+    });
+
+    [Fact]
+    public Task A_delay_beside_a_lock_is_incomplete() => AssertIncompleteAsync("orders were skipped", ExplorerFaults.None, async run =>
+    {
+        var (a, b, written) = (await run.OpenAsync(), await run.OpenAsync(), new TaskCompletionSource<long>());
+        await run.RaceAsync(
+            async () => written.SetResult(await a.StringAppendAsync("order", "a")),
+            async () =>
+            {
+                await written.Task;
+                await b.KeyExistsAsync("order");
+                await AppendLaterAsync(b, 2 * Delay);
+            });
+    });
+
+    [Fact]
+    public async Task An_actor_that_waits_for_the_lock_of_a_crashed_one_continues_when_it_expires()
+    {
+        var failure = await Explore.FailsAsync(
+            async run =>
+            {
+                var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+                await a.LockTakeAsync("lock", "a", TimeSpan.FromHours(1));
+                await run.RaceAsync(
+                    () => Task.WhenAll(a.StringSetAsync("partial", 1), a.KeyDeleteAsync(["partial", "lock"])),
+                    async () =>
+                    {
+                        while (!await b.LockTakeAsync("lock", "b", TimeSpan.FromHours(1)))
+                        {
+                        }
+
+                        Assert.False(await b.KeyExistsAsync("partial"));
+                    });
+            },
+            new() { Faults = ExplorerFaults.Crash });
+
+        Assert.StartsWith("A-crash.B", failure.Token);
+    }
+
+    private static async Task AppendLaterAsync(IDatabase db, TimeSpan delay)
+    {
+        await Task.Delay(delay);
+        await db.StringAppendAsync("order", "b");
+    }
+
+    private static async Task AssertIncompleteAsync(string reason, ExplorerFaults faults, Func<ExplorerRun, Task> scenario)
+    {
+        var result = await Explore.ExpectAsync(ExplorationOutcome.Incomplete, scenario, new() { Faults = faults, HangTimeout = 5 * Delay });
+        Assert.All([reason, "run.TimeProvider"], term => Assert.True($"{result}".Contains(term), $"{result}"));
+    }
+}
