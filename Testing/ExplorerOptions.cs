@@ -40,6 +40,9 @@ public enum ExplorerFaults
 /// <summary>Specifies the faults and the limits of an exploration.</summary>
 public sealed record ExplorerOptions
 {
+    /// <summary>The maximum value of each duration.</summary>
+    internal static readonly TimeSpan MaxTime = TimeSpan.FromDays(365);
+
     /// <summary>Gets the faults to inject. The default is <see cref="ExplorerFaults.Default"/>.</summary>
     public ExplorerFaults Faults { get; init; } = ExplorerFaults.Default;
 
@@ -76,7 +79,7 @@ public sealed record ExplorerOptions
 
     /// <summary>
     /// Gets the callback that receives the text of a result that has warnings or is inconclusive, unless the result is thrown. The default
-    /// is <see langword="null"/>, which writes the text to the output of the test run.
+    /// is <see langword="null"/>, which writes the text to standard error and to the output of <c>dotnet test</c>.
     /// </summary>
     public Action<string>? Output { get; init; }
 
@@ -84,7 +87,7 @@ public sealed record ExplorerOptions
     internal bool Reduces { get; init; } = true;
 
     private static TimeSpan Positive(TimeSpan value, string name) =>
-        InRange(value, TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365), name);
+        InRange(value, TimeSpan.FromMilliseconds(1), MaxTime, name);
 
     private static T InRange<T>(T value, T min, T max, string name)
         where T : IComparable<T>

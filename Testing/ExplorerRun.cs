@@ -12,7 +12,10 @@ public sealed class ExplorerRun
     internal ExplorerRun(Run run) => _run = run;
 
     /// <summary>Gets a clock that the explorer controls. Its delays take no real time, and keys expire according to it.</summary>
-    /// <remarks>The end of a delay is a step, which is tried before and after the steps of the other actors.</remarks>
+    /// <remarks>
+    /// The end of an actor's delay is a step, which is tried before and after the steps of the other actors. A timeout elapses only when
+    /// nothing else can happen first. A timer that's created outside the actors fires when the clock passes it, and isn't reordered.
+    /// </remarks>
     public TimeProvider TimeProvider => _run.GetClock();
 
     /// <summary>Connects a new StackExchange.Redis client, which is closed when the run ends.</summary>

@@ -21,7 +21,8 @@ internal sealed class SearchAttempt(Runner runner, SerialRuns serial, Mode mode)
     private string? _divergence;
 
     /// <summary>Gets the mode that a run needed, or null if the attempt's mode suited all runs.</summary>
-    public Mode? NeededMode { get; private set; }
+    public Mode? NeededMode { get; private set; } =
+        serial.Runs.Any(run => run.NeededMode.HasDelays != mode.HasDelays) ? mode with { HasDelays = true } : null;
 
     /// <summary>Gets a value indicating whether the search continues if its runs aren't repeatable.</summary>
     public bool IgnoresDivergence => _options.AllowInconclusive && mode.Pace != Pace.Fast;
@@ -33,7 +34,7 @@ internal sealed class SearchAttempt(Runner runner, SerialRuns serial, Mode mode)
     {
         _failures.AddRange(serial.Runs.Where(run => run.Failure is not null));
         var (maxFaults, isComplete) = (_options.Faults == ExplorerFaults.None ? 0 : _options.MaxFaults, true);
-        for (var faults = 0; faults <= maxFaults && isComplete && _failures.Count == 0; faults++)
+        for (var faults = 0; faults <= maxFaults && isComplete && _failures.Count == 0 && (faults == 0 || NeededMode is null); faults++)
         {
             isComplete = Search(faults);
         }
@@ -63,8 +64,12 @@ internal sealed class SearchAttempt(Runner runner, SerialRuns serial, Mode mode)
             var run = serial.CheckExpirations(runner.Execute(search, faults, mode));
             if (run.NeededMode != mode && _failures.Count == 0)
             {
+                // After a delay, continue the search without faults. Another order may show that the delay is the timeout of a wait.
                 NeededMode = run.NeededMode;
-                return false;
+                if (faults > 0 || NeededMode != (mode with { HasDelays = true }))
+                {
+                    return false;
+                }
             }
 
             hasNext = search.MoveNext();

@@ -30,7 +30,7 @@ internal static class SearchRetries
 
             // Runs that aren't repeatable may have background work that needs more time.
             var needsRetry = findings.Failed is not null || (findings.Divergence is not null && !attempt.IgnoresDivergence);
-            earlier = findings.KeepDoubtsOf(earlier);
+            earlier = findings.MergeUnconfirmed(earlier);
             if (!needsRetry || mode.Pace.Slower is not { } slower)
             {
                 return earlier;
@@ -44,8 +44,13 @@ internal static class SearchRetries
     /// <summary>Repeats the failed run. Returns the final findings if it fails again; otherwise, null.</summary>
     private static Findings? Confirm(Runner runner, SerialRuns serial, Findings findings)
     {
-        if (findings.Failed is not { } failed
-            || serial.CheckExpirations(runner.Repeat(failed.Token, failed.Mode.OrSlower(failed.NeededPace)).Run) is not { Failure: not null } repeated)
+        if (findings.Failed is not { } failed)
+        {
+            return null;
+        }
+
+        var (repeated, _) = runner.Repeat(failed.Token, failed.Mode.OrSlower(failed.NeededPace));
+        if (serial.CheckExpirations(repeated).Failure is null)
         {
             return null;
         }

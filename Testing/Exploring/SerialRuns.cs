@@ -19,22 +19,28 @@ internal sealed class SerialRuns
     /// <summary>Gets the fastest mode that suits these runs.</summary>
     public Mode NeededMode => Runs[^1].Mode with { Pace = Runs.Select(run => run.NeededPace).MaxBy(pace => pace.Quiet)! };
 
-    /// <summary>Executes the runs slowly, and starts again whenever one of them needs another mode.</summary>
+    /// <summary>Executes the runs, and starts again whenever one needs another mode. The first is slow, to detect late work.</summary>
     public static SerialRuns Execute(Runner runner, Mode mode)
     {
         List<Run> runs = [];
-        for (mode = mode.OrSlower(Pace.Slow); ;)
+        while (true)
         {
-            var run = runner.Execute(new FixedSchedule([], runs.Count), maxFaults: 0, mode);
+            var pace = runs.Count == 0 ? Pace.Slow : Pace.Careful;
+            var run = runner.Execute(new FixedSchedule([], runs.Count), maxFaults: 0, mode.OrSlower(pace));
             runs.Add(run);
-            if (run.NeededMode.OrSlower(run.NeededPace) is var needed && needed != mode)
+
+            // Delays are left to the search, which first has to find out whether the actor was waiting for another.
+            var needed = run.NeededMode.OrSlower(run.NeededPace) with { HasDelays = mode.HasDelays };
+            if (needed != run.Mode)
             {
-                (runs, mode) = ([], needed);
+                (runs, mode) = ([], needed with { Pace = mode.Pace.OrSlower(run.NeededPace) });
             }
             else if (run is not { Failure: null, Race: { IsTooLong: false } race } || runs.Count == race.Actors.Count)
             {
                 return new(runs);
             }
+
+            mode = mode.OrSlower(run.NeededPace);
         }
     }
 
@@ -54,7 +60,7 @@ internal sealed class SerialRuns
     public string? Compare(Run repeated)
     {
         static string Describe(Run run) => string.Join(", ", run.Race?.Steps.Select(step => $"{step.Choice} {step.Footprint.Name}") ?? []);
-        return repeated.Gaps.Any(gap => gap.Kind == GapKind.RealDelay) || Describe(Runs[0]) == Describe(repeated)
+        return repeated.Gaps.Concat(Runs[0].Gaps).Any(gap => gap.Kind == GapKind.RealDelay) || Describe(Runs[0]) == Describe(repeated)
             ? null
             : $"A run had the steps [{Text.Shorten(Describe(repeated), MaxListLength)}] "
                 + $"instead of [{Text.Shorten(Describe(Runs[0]), MaxListLength)}].";

@@ -1,4 +1,4 @@
-// Measures the explorer's runs per second. The optional argument is the assembly of a peer. See "Explorer" in bench/README.md.
+// Measures the explorer's runs per second. The optional argument is another build of this program. See "Explorer" in bench/README.md.
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
@@ -6,7 +6,15 @@ using Explorer.Tests;
 using RedisTopologies.Testing;
 using StackExchange.Redis;
 
-await MeasureAsync("Six fixed bugs", "planted/.*/fix", async () =>
+const int Rounds = 7;
+
+if (args is [var baseline])
+{
+    await CompareAsync(baseline);
+    return;
+}
+
+await MeasureAsync("Six fixed bugs", async () =>
 {
     var runs = 0;
     foreach (var name in Planted.Scenarios.Keys)
@@ -16,8 +24,8 @@ await MeasureAsync("Six fixed bugs", "planted/.*/fix", async () =>
 
     return runs;
 });
-await MeasureAsync("Five commands, one shared key", "probe/five-reads-and-writes", () => ExploreFiveCommandsAsync(sharesAll: false));
-await MeasureAsync("Five writes to the same key", "probe/five-writes", () => ExploreFiveCommandsAsync(sharesAll: true));
+await MeasureAsync("Five commands, one shared key", () => ExploreFiveCommandsAsync(sharesAll: false));
+await MeasureAsync("Five writes to the same key", () => ExploreFiveCommandsAsync(sharesAll: true));
 
 static async Task<int> ExploreFiveCommandsAsync(bool sharesAll) => (await RedisExplorer.ExploreAsync(async run =>
 {
@@ -33,28 +41,34 @@ static async Task<int> ExploreFiveCommandsAsync(bool sharesAll) => (await RedisE
     await run.RaceAsync(() => WorkAsync(a, "a"), () => WorkAsync(b, "b"));
 })).Runs;
 
-async Task MeasureAsync(string title, string peerScenarios, Func<Task<int>> explore)
+static async Task MeasureAsync(string title, Func<Task<int>> explore)
 {
     var watch = Stopwatch.StartNew();
     var (runs, seconds) = (await explore(), watch.Elapsed.TotalSeconds);
-    Console.Write($"{title}: {runs} runs in {seconds:F1} s, {runs / seconds:F0} per second.");
-    var peer = args is [var path] ? await RunPeerAsync(path, peerScenarios) : double.NaN;
-    Console.WriteLine(double.IsNaN(peer) ? null : $" Peer: {peer:F0} per second. Ratio: {runs / seconds / peer:F1}.");
+    Console.WriteLine($"{title}: {runs} runs in {seconds:F1} s, {runs / seconds:F0} per second.");
 }
 
-// Returns the peer's runs per second, or NaN if it has no such scenario.
-static async Task<double> RunPeerAsync(string path, string scenarios)
+// Runs both builds in turn, each in a new process, and prints the median rates.
+static async Task CompareAsync(string baseline)
 {
-    var start = new ProcessStartInfo("dotnet", [path, scenarios, "--seconds=15"])
+    List<(string Path, string Title, int Rate)> results = [];
+    string[] paths = [typeof(Planted).Assembly.Location, baseline];
+    foreach (var path in Enumerable.Range(0, Rounds).SelectMany(round => round % 2 == 0 ? paths : paths.Reverse()))
     {
-        RedirectStandardOutput = true,
-        UseShellExecute = false,
-    };
-    using var peer = Process.Start(start)!;
-    var results = Regex.Matches(
-        await peer.StandardOutput.ReadToEndAsync(),
-        @"(?<runs>\d+) runs in all.*, (?<seconds>[\d.]+) s,",
-        RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking);
-    double Sum(string group) => results.Sum(result => double.Parse(result.Groups[group].Value, CultureInfo.InvariantCulture));
-    return Sum("runs") / Sum("seconds");
+        var start = new ProcessStartInfo("dotnet", [path]) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var process = Process.Start(start)!;
+        var lines = Regex.Matches(
+            await process.StandardOutput.ReadToEndAsync(),
+            @"(?<title>.+ runs) in .*, (?<rate>\d+) per second",
+            RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking);
+        results.AddRange(lines.Select(
+            line => (path, line.Groups["title"].Value, int.Parse(line.Groups["rate"].Value, CultureInfo.InvariantCulture))));
+    }
+
+    foreach (var workload in results.GroupBy(result => result.Title))
+    {
+        double GetMedian(string path) => workload.Where(one => one.Path == path).Select(one => one.Rate).Order().ElementAt(Rounds / 2);
+        var (rate, earlier) = (GetMedian(paths[0]), GetMedian(baseline));
+        Console.WriteLine($"{workload.Key}, {rate} per second. Baseline: {earlier}. Ratio: {rate / earlier:F2}.");
+    }
 }

@@ -142,6 +142,51 @@ public sealed class ClockTests
     }
 
     [Fact]
+    public Task A_long_wait_for_the_lock_of_a_crashed_actor_is_explored_to_its_end() => Explore.BugAndFixAsync(
+        async (run, isFixed) =>
+        {
+            async Task WorkAsync(IDatabase db)
+            {
+                for (var attempt = 0; !await db.LockTakeAsync("lock", 1, 200 * Second); attempt++)
+                {
+                    Assert.InRange(attempt, 0, isFixed ? 250 : 150);
+                    await Task.Delay(Second, run.TimeProvider);
+                }
+
+                await db.StringIncrementAsync("n");
+                await db.KeyDeleteAsync("lock");
+            }
+
+            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+            await run.RaceAsync(() => WorkAsync(a), () => WorkAsync(b));
+        },
+        new() { Faults = ExplorerFaults.Crash });
+
+    [Fact]
+    public Task A_leftover_delay_expires_no_key() => Explore.PassesAsync(async run =>
+    {
+        var db = await run.OpenAsync();
+        await run.RaceAsync(() => Task.WhenAny(db.StringSetAsync("n", 1, Second), Task.Delay(Hour, run.TimeProvider)).Unwrap());
+        Assert.True(await db.KeyExistsAsync("n"));
+    });
+
+    [Fact]
+    public async Task A_wait_for_a_timer_from_the_setup_is_incomplete()
+    {
+        var result = await Explore.ExpectAsync(
+            ExplorationOutcome.Incomplete,
+            async run =>
+            {
+                var (db, timer) = (await run.OpenAsync(), run.Own(new PeriodicTimer(Hour, run.TimeProvider)));
+                await run.RaceAsync(
+                    async () => await db.StringSetAsync("n", await timer.WaitForNextTickAsync()), () => db.StringIncrementAsync("n"));
+            },
+            Explore.NoFaults);
+
+        Assert.Contains("Create the timer inside an actor", $"{result}");
+    }
+
+    [Fact]
     public Task Delays_outside_the_race_advance_both_clocks() => Explore.PassesAsync(async run =>
     {
         var db = await run.OpenAsync();

@@ -49,7 +49,8 @@ public sealed class ExpirationTests
             var (a, b, key) = (await run.OpenAsync(), await run.OpenAsync(), $"conflict:{Guid.NewGuid()}");
             await run.RaceAsync(
                 () => Task.WhenAll(a.StringSetAsync("busy", 1), a.KeyDeleteAsync("busy")),
-                async () => _ = await b.KeyExistsAsync("busy") && await b.StringSetAsync(key, 1) && expires && await b.KeyExpireAsync(key, Minute));
+                async () => _ = await b.KeyExistsAsync(["busy", key]) > 0 && await b.StringSetAsync(key, 1)
+                    && expires && await b.KeyExpireAsync(key, Minute));
         });
 
         Assert.Contains(expires ? "was left without an expiration" : "'conflict:*' appeared without an expiration", $"{result}");

@@ -17,7 +17,8 @@ public sealed class RealDelayTests
             {
                 var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
                 await run.RaceAsync(
-                    () => Task.WhenAll(a.StringAppendAsync("order", "a"), a.StringAppendAsync("order", "a")), () => AppendLaterAsync(b, Delay));
+                    () => Task.WhenAll(a.StringAppendAsync("order", "a"), a.StringAppendAsync("order", "a")),
+                    () => AppendLaterAsync(b, Delay));
                 Assert.NotEqual("aba", $"{await a.StringGetAsync("order")}");
             },
             Explore.NoFaults);
@@ -78,10 +79,29 @@ public sealed class RealDelayTests
                         Assert.False(await b.KeyExistsAsync("partial"));
                     });
             },
-            new() { Faults = ExplorerFaults.Crash });
+            new() { Faults = ExplorerFaults.Crash, HangTimeout = 5 * Delay });
 
         Assert.StartsWith("A-crash.B", failure.Token);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task A_wait_can_end_before_its_real_timeout(bool usesDelay) => Explore.ExpectAsync(
+        ExplorationOutcome.Failed,
+        async run =>
+        {
+            var (a, b, channel) = (await run.OpenAsync(), await run.ConnectAsync(), RedisChannel.Literal("ready"));
+            await run.RaceAsync(
+                () => a.PublishAsync(channel, 1),
+                async () =>
+                {
+                    var message = (await b.GetSubscriber().SubscribeAsync(channel)).ReadAsync().AsTask();
+                    await Task.WhenAny(message, usesDelay ? Task.Delay(4 * Delay) : message.WaitAsync(4 * Delay));
+                    Assert.False(message.IsCompleted);
+                });
+        },
+        Explore.NoFaults);
 
     private static async Task AppendLaterAsync(IDatabase db, TimeSpan delay)
     {

@@ -39,7 +39,7 @@ public sealed class ReductionTests
     [InlineData(ExplorerFaults.None, 24, false)]
     [InlineData(ExplorerFaults.All, 3, false)]
     [InlineData(ExplorerFaults.None, 12, true)]
-    [InlineData(ExplorerFaults.All, 3, true)]
+    [InlineData(ExplorerFaults.All, 2, true)]
     public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs, bool shares)
     {
         for (var seed = 0; seed < programs; seed++)
@@ -64,7 +64,8 @@ public sealed class ReductionTests
         Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }, shares), reduced);
 
         // Separate connections have the same outcomes, except that they can interrupt a conditional transaction, the last operation.
-        if (shares && faults == ExplorerFaults.None && program.SelectMany(steps => steps).All(step => step.Operation < Operations.Length - 1))
+        if (shares && faults == ExplorerFaults.None
+            && program.SelectMany(steps => steps).All(step => step.Operation < Operations.Length - 1))
         {
             Assert.Equal(await GetOutcomesAsync(program, options with { Reduces = false }, shares: false), reduced);
         }

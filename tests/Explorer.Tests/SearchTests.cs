@@ -42,7 +42,8 @@ public sealed class SearchTests
                 while (model.Offers is [_, ..] offers)
                 {
                     var choice = search.Choose(
-                        [.. offers.Select(offer => hidesFaults && offer.IsFault ? Choice.WithUnknownFault(offer.Actor) : offer).Distinct()]);
+                        [.. offers.Select(offer => hidesFaults && offer.IsFault ? Choice.WithUnknownFault(offer.Actor) : offer)
+                            .Distinct()]);
                     search.Record(model.Take(hidesFaults && choice.IsFault
                         ? search.ChooseFault([.. offers.Where(offer => offer.IsFault && offer.Actor == choice.Actor)])
                         : choice));

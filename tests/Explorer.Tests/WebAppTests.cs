@@ -33,7 +33,9 @@ public sealed class WebAppTests
         app.MapPost("/{item}", async (string item, IConnectionMultiplexer redis) =>
         {
             var db = redis.GetDatabase();
-            await (isFixed ? db.StringAppendAsync("basket", item) : (Task)db.StringSetAsync("basket", await db.StringGetAsync("basket") + item));
+            await (isFixed
+                ? db.StringAppendAsync("basket", item)
+                : (Task)db.StringSetAsync("basket", await db.StringGetAsync("basket") + item));
         });
         await app.StartAsync();
 

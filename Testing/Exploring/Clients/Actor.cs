@@ -59,6 +59,9 @@ internal sealed class Actor(int index, Func<Task>? body, Proxy proxy)
     /// <summary>Gets or sets the number of commands that the server has run for the actor.</summary>
     public int Steps { get; set; }
 
+    /// <summary>Gets the commands that the actor has created since its last call, which are those of a batch.</summary>
+    public ConcurrentQueue<Call> Batch { get; } = [];
+
     public ConcurrentQueue<Access> Accesses { get; } = [];
 
     public bool IsFinished => _isFinished;

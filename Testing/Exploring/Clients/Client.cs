@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using RaftNode.Network;
 using RedisLib;
@@ -41,6 +40,9 @@ internal sealed class Client : IDisposable
         Endpoint = new RedisEndpoint($"{IPAddress.Loopback}", ((IPEndPoint)socket.LocalEndPoint!).Port);
         (Listener, _proxy, _onCall) = (INetwork.Default.CreateListener(socket, path: null), proxy, onCall);
     }
+
+    /// <summary>Gets a value indicating whether the current thread is sending the explorer's own <c>PING</c>.</summary>
+    public static bool IsFlushing => _isFlushing;
 
     public RedisEndpoint Endpoint { get; }
 
@@ -114,7 +116,8 @@ internal sealed class Client : IDisposable
         }
     }
 
-    public List<ReplyQueue> FindReplyQueues() => [.. _multiplexers.Where(one => one.IsConnected).Select(ReplyQueue.Find).OfType<ReplyQueue>()];
+    public List<ReplyQueue> FindReplyQueues() =>
+        [.. _multiplexers.Where(one => one.IsConnected).Select(ReplyQueue.Find).OfType<ReplyQueue>()];
 
     public void AddUser(Actor actor)
     {
@@ -133,6 +136,7 @@ internal sealed class Client : IDisposable
         }
 
         var actor = Actor.Current;
+        actor?.Batch.Clear();
         actor?.CountCalls(1);
         try
         {
@@ -170,10 +174,6 @@ internal sealed class Client : IDisposable
         Listener.Dispose();
     }
 
-    /// <summary>Determines whether a library is announcing its name, which Microsoft's caches do while they hold a lock.</summary>
-    private static bool IsHandshake() =>
-        new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.Name == nameof(ConnectionMultiplexer.AddLibraryNameSuffix));
-
     private void Admit(Call call)
     {
         if (call.Actor is not null)
@@ -182,7 +182,7 @@ internal sealed class Client : IDisposable
         }
 
         _onCall(this, call.Actor);
-        if (call.Actor is not null && _proxy.Gate.IsClosed && !IsHandshake())
+        if (call.Actor is not null && _proxy.Gate.IsClosed)
         {
             _proxy.Gate.Pass(new(this, call), _proxy.Wake);
         }

@@ -88,12 +88,19 @@ internal static class ClientHooks
 
         public override string TieBreaker => string.Empty;
 
+        // Microsoft's caches send their name while they hold a lock. Gating that call would block the other actors.
+        public override bool SetClientLibrary => false;
+
         // The client reads this property on the caller's thread for each new command, before it calls the profiler.
         public override bool AllowAdmin
         {
             get
             {
-                Actor.Current?.Proxy.OnPreparing();
+                if (Actor.Current is { } actor && !Client.IsFlushing)
+                {
+                    actor.Proxy.OnPreparing(actor);
+                }
+
                 return base.AllowAdmin;
             }
         }

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 using RaftNode.Network;
 using RaftNode.Server.Sessions;
@@ -38,9 +39,9 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     /// <summary>Gets a value indicating whether the client has sent a <c>WATCH</c> whose transaction hasn't ended.</summary>
     public bool IsWatching => Watched.Count > 0 || Held.Any(request => request.Name == "WATCH");
 
-    /// <summary>Gets a value indicating whether the held commands neither use nor change the state of the connection.</summary>
+    /// <summary>Gets a value indicating whether the held commands can be set aside, which excludes transactions.</summary>
     public bool CanPark => !IsBlocked && !IsWatching && Held.All(request => request is { UsesData: true, Call: not null, Name: not "EXEC" }
-        or { Name: "PING" or "SCRIPT" });
+        or { Name: "PING" or "SCRIPT" or "SELECT" });
 
     /// <summary>Gets the keys that the connection is watching.</summary>
     public HashSet<Key> Watched { get; } = [];
@@ -57,7 +58,16 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     public bool IsSending { get; set; }
 
     /// <summary>Returns the number of an actor's held and parked commands.</summary>
-    public int Count(Actor actor) => Held.Count + _parked.Count == 0 ? 0 : Held.Concat(Parked).Count(one => one.Call?.Actor == actor);
+    public int Count(Actor actor)
+    {
+        var count = _parked.Count == 0 ? 0 : Parked.Count(request => request.Call!.Actor == actor);
+        foreach (var request in Held)
+        {
+            count += request.Call?.Actor == actor ? 1 : 0;
+        }
+
+        return count;
+    }
 
     /// <summary>Reads the commands that have arrived. Returns false if the client has closed the connection.</summary>
     /// <param name="onStep">Called for each command that is a step. It returns the call that sent the command.</param>
@@ -85,11 +95,15 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     /// <summary>Sets the held steps aside, and removes them from the client's queue. The other commands stay in both queues.</summary>
     public void Park(ReplyQueue replies)
     {
+        var database = _server.Session.Database;
         for (var count = Held.Count; count > 0; count--)
         {
             var (request, restore) = (Held.Dequeue(), replies.Withdraw());
             if (request.Call is null)
             {
+                database = request is { Name: "SELECT", Arguments: [_, var text] } && Utf8Parser.TryParse(text, out int selected, out _)
+                    ? selected
+                    : database;
                 Held.Enqueue(request);
                 restore();
             }
@@ -97,7 +111,7 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
             {
                 // A command that was parked before is the actor's oldest.
                 _parked.Insert(request.Database is null ? _parked.Count : 0, (request, restore));
-                request.Database ??= _server.Session.Database;
+                request.Database ??= database;
             }
         }
     }
@@ -120,7 +134,13 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
         var (request, selected) = (Held.Dequeue(), _server.Session.Database);
         (_lastCall, _server.Session.Database) = (request.Call, request.Database ?? selected);
         Server.Write(request.Arguments);
-        server.Run(footprint, seed);
+
+        // Run the commands of a handshake together, which is faster.
+        if (request.Call is not null || !Held.TryPeek(out var next) || next.Call is not null)
+        {
+            server.Run(footprint, seed);
+        }
+
         _server.Session.Database = request.Database is null ? _server.Session.Database : selected;
         Watched.UnionWith(request.Name == "WATCH" ? request.GetKeys(Database) : []);
         if (request.Name is "EXEC" or "DISCARD" or "UNWATCH")

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
 
@@ -15,7 +16,7 @@ internal sealed class HttpHooks : IObserver<DiagnosticListener>, IObserver<KeyVa
     private const string Handling = "Microsoft.AspNetCore.Hosting.BeginRequest";
 
     private readonly IDisposable _listeners;
-    private IDisposable? _httpClient;
+    private readonly ConcurrentQueue<IDisposable> _subscriptions = [];
 
     public HttpHooks() => _listeners = DiagnosticListener.AllListeners.Subscribe(this);
 
@@ -23,19 +24,19 @@ internal sealed class HttpHooks : IObserver<DiagnosticListener>, IObserver<KeyVa
     {
         if (value.Name == "HttpHandlerDiagnosticListener")
         {
-            _httpClient = value.Subscribe(this, name => name == Sending && Actor.Current is not null);
+            _subscriptions.Enqueue(value.Subscribe(this, name => name == Sending && Actor.Current is not null));
         }
         else if (value.Name == "Microsoft.AspNetCore")
         {
-            // The subscription ends when the app is disposed.
-            value.Subscribe(this, name => name == Handling);
+            _subscriptions.Enqueue(value.Subscribe(this, name => name == Handling));
         }
     }
 
     public void OnNext(KeyValuePair<string, object?> value)
     {
         object? Read(string property) => value.Value?.GetType().GetProperty(property)?.GetValue(value.Value);
-        if (value.Key == Sending && Actor.Current is { } sender && Read("Request") is HttpRequestMessage { RequestUri.IsLoopback: true } sent)
+        if (value.Key == Sending && Actor.Current is { } sender
+            && Read("Request") is HttpRequestMessage { RequestUri.IsLoopback: true } sent)
         {
             sent.Headers.Remove(Header);
             sent.Headers.Add(Header, sender.Id);
@@ -58,6 +59,6 @@ internal sealed class HttpHooks : IObserver<DiagnosticListener>, IObserver<KeyVa
     public void Dispose()
     {
         _listeners.Dispose();
-        _httpClient?.Dispose();
+        _subscriptions.ToList().ForEach(subscription => subscription.Dispose());
     }
 }

@@ -29,7 +29,7 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     private List<Connection> _connections = [];
     private int _lastToken;
     private volatile Client[] _created = [];
-    private volatile Call? _preparing;
+    private volatile Actor? _preparing;
     private VirtualClock? _clock;
     private int _signals;
     private volatile bool _isWoken;
@@ -42,6 +42,9 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     public VirtualClock Clock => _clock ?? LazyInitializer.EnsureInitialized(ref _clock, () => new(server, SignalAndWake));
 
     public List<Client> Clients { get; } = [];
+
+    /// <summary>Gets the actors that represent message handlers, in the order of their clients.</summary>
+    public IReadOnlyList<Actor> Handlers { get; private set; } = [];
 
     public IEnumerable<Connection> Connections => _connections;
 
@@ -101,10 +104,15 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     /// <summary>Returns the line of the user's code that is making a call, or null if call sites aren't recorded.</summary>
     public string? FindSite(Actor? actor) => traced is null ? null : CallSite.Find(actor, traced);
 
-    /// <summary>Records that the current actor is creating a command. StackExchange.Redis 2 reports a batch in no other way.</summary>
-    public void OnPreparing()
+    /// <summary>Records that an actor is creating a command. StackExchange.Redis 2 reports a batch in no other way.</summary>
+    public void OnPreparing(Actor actor)
     {
-        _preparing = new(Actor.Current, FindSite(Actor.Current));
+        _preparing = actor;
+        if (actor.Batch.Count < MaxHeld)
+        {
+            actor.Batch.Enqueue(new(actor, FindSite(actor)));
+        }
+
         RegisterProfilers();
     }
 
@@ -114,8 +122,16 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     public Connection? FindConnection(Actor actor) => _connections.Find(connection => connection.Next?.Call!.Actor == actor);
 
     /// <summary>Returns the number of an actor's accesses, calls, and commands that are waiting for their turn.</summary>
-    public int CountTurns(Actor actor) => actor.Accesses.Count + Gate.Calls.Count(call => call.Call.Actor == actor)
-        + _connections.Sum(connection => connection.Count(actor));
+    public int CountTurns(Actor actor)
+    {
+        var count = actor.Accesses.Count + (Gate.Calls.Count == 0 ? 0 : Gate.Calls.Count(call => call.Call.Actor == actor));
+        foreach (var connection in _connections)
+        {
+            count += connection.Count(actor);
+        }
+
+        return count;
+    }
 
     public bool IsBlocked(Actor actor) => _connections.Exists(connection => connection.IsBlocked && connection.Occupant?.Actor == actor);
 
@@ -164,7 +180,7 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     public void ServeUnheld()
     {
         server.CompleteRewind();
-        foreach (var connection in Connections.Where(connection => connection.Held.Count > 0).ToArray())
+        foreach (var connection in _connections)
         {
             // A stopped actor must not get a reply, but the test may still close its client.
             if (connection.Client.IsStopped && connection.Held.Any(request => request.Name == "QUIT"))
@@ -186,8 +202,7 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     /// <param name="footprint">The footprint of the current step. It's marked as global if any output is sent.</param>
     public void Deliver(Footprint? footprint = null)
     {
-        foreach (var connection in Connections
-            .Where(one => (one.Server.IsClosed || one.Server.HasOutput) && !one.Client.IsStopped).ToArray())
+        foreach (var connection in _connections.FindAll(one => (one.Server.IsClosed || one.Server.HasOutput) && !one.Client.IsStopped))
         {
             footprint?.IsGlobal = footprint.HasDelivery = true;
             Send(connection, connection.Server.TakeOutput());
@@ -261,10 +276,13 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     private Call OnStep(Connection connection)
     {
         Signal();
+        static Call? TakeBatched(Actor? actor) => actor is not null && actor.Batch.TryDequeue(out var call) ? call : null;
         var client = connection.Client;
         var call = client.Calls.TryDequeue(out var next) ? next
             : connection.IsWatching ? client.LastCall
-            : _preparing ?? (Gate.IsClosed && client.LastCall?.Actor is not { IsHandler: true } ? new(Resumed, Site: null) : client.LastCall);
+            : (TakeBatched(client.LastCall?.Actor) ?? TakeBatched(_preparing)) is { } batched ? batched
+            : Gate.IsClosed && client.LastCall?.Actor is not { IsHandler: true } ? new(Resumed, Site: null)
+            : client.LastCall;
         var isHandler = next is { Actor: null } && Resumed is not null
             && (client.Channels.Count > 0 || (client.Users.Count == 0 && Clients.Exists(other => other.Channels.Count > 0)));
         var actor = isHandler ? GetHandlers(client) : call?.Actor ?? (Gate.IsClosed ? null : client.LastCall?.Actor) ?? Resumed;
@@ -280,5 +298,10 @@ internal sealed class Proxy(SteppedServer server, PoolWork pool, Assembly? trace
     /// Returns the actor that represents a client's message handlers. Its index is based on the client's position, so it's the same in
     /// every run.
     /// </summary>
-    private Actor GetHandlers(Client client) => client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, this);
+    private Actor GetHandlers(Client client)
+    {
+        client.Handlers ??= new(Choice.MaxActors + Clients.IndexOf(client), body: null, this);
+        Handlers = [.. Clients.Select(one => one.Handlers).OfType<Actor>()];
+        return client.Handlers;
+    }
 }

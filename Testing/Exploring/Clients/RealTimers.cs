@@ -13,16 +13,36 @@ internal sealed class RealTimers
     /// <summary>The time after which an overdue timer counts as canceled. The runtime doesn't report cancellation.</summary>
     private static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
 
-    private readonly ConcurrentDictionary<long, (long Start, TimeSpan Length, bool IsDelay)> _timers = new(concurrencyLevel: 1, capacity: 3);
+    private readonly ConcurrentDictionary<long, (long Start, TimeSpan Length, Kind Kind)> _timers = new(concurrencyLevel: 1, capacity: 3);
     private volatile bool _hasFired;
+    private volatile bool _hasTimers;
     private long _markedAt;
+    private int _timeouts;
+
+    private enum Kind
+    {
+        Delay,
+        Timeout,
+
+        /// <summary>A timer that StackExchange.Redis or a system library uses internally.</summary>
+        Internal,
+    }
+
+    /// <summary>Gets the number of timeouts that have elapsed.</summary>
+    public int Timeouts => Volatile.Read(ref _timeouts);
 
     /// <summary>Gets a value indicating whether a timer that was pending at the last call to <see cref="Mark"/> has elapsed.</summary>
     public bool HasFired => _hasFired;
 
     /// <summary>Gets the lengths of the delays that may still elapse. Timeouts are excluded, because most are canceled.</summary>
     public IEnumerable<TimeSpan> Delays => _timers.Select(timer => timer.Value)
-        .Where(timer => timer.IsDelay && Stopwatch.GetElapsedTime(timer.Start) < timer.Length + MaxLateness).Select(timer => timer.Length);
+        .Where(timer => timer.Kind == Kind.Delay && Stopwatch.GetElapsedTime(timer.Start) < timer.Length + MaxLateness)
+        .Select(timer => timer.Length);
+
+    public bool HasDelayWithin(TimeSpan limit) => _hasTimers && Delays.Any(delay => delay <= limit);
+
+    /// <summary>Determines whether all delays of a given length have elapsed.</summary>
+    public bool HaveElapsed(TimeSpan length) => !_timers.Any(timer => timer.Value.Kind == Kind.Delay && timer.Value.Length == length);
 
     public void Mark() => (_markedAt, _hasFired) = (Stopwatch.GetTimestamp(), false);
 
@@ -30,7 +50,8 @@ internal sealed class RealTimers
     {
         if (_timers.Count < MaxTimers)
         {
-            _timers[id] = (Stopwatch.GetTimestamp(), length, IsDelay());
+            _hasTimers = true;
+            _timers[id] = (Stopwatch.GetTimestamp(), length, GetKind());
         }
     }
 
@@ -41,13 +62,20 @@ internal sealed class RealTimers
         {
             pool.Enter();
             _hasFired |= timer.Start <= Volatile.Read(ref _markedAt);
+            Interlocked.Add(ref _timeouts, timer.Kind == Kind.Timeout ? 1 : 0);
             _timers.TryRemove(id, out _);
         }
     }
 
-    /// <summary>Determines from the call stack whether a new timer is a delay, as opposed to a timeout or a timer of a client.</summary>
-    private static bool IsDelay() => new StackTrace().GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>()
-        .Where(type => type.Assembly != typeof(RealTimers).Assembly)
-        .FirstOrDefault(type => type.Assembly != typeof(object).Assembly || VirtualTimer.IsTimeoutSource(type)) is { } creator
-        && creator.Assembly != typeof(ConnectionMultiplexer).Assembly && creator.Namespace?.Split('.')[0] != nameof(System);
+    /// <summary>Determines the kind of a new timer from the call stack.</summary>
+    private static Kind GetKind()
+    {
+        var creator = new StackTrace().GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>()
+            .Where(type => type.Assembly != typeof(RealTimers).Assembly)
+            .FirstOrDefault(type => type.Assembly != typeof(object).Assembly || VirtualTimer.IsTimeoutSource(type));
+        return creator is null || creator.Assembly == typeof(ConnectionMultiplexer).Assembly ? Kind.Internal
+            : VirtualTimer.IsTimeoutSource(creator) ? Kind.Timeout
+            : creator.Namespace?.Split('.')[0] == nameof(System) ? Kind.Internal
+            : Kind.Delay;
+    }
 }

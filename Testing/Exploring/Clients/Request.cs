@@ -76,8 +76,9 @@ internal sealed class Request
         .Select(argument => Encoding.Latin1.GetString(argument, 0, Math.Min(argument.Length, MaxComparedBytes)))
         .Select(argument => MayWrite ? Text.Mask(argument) : argument).Concat(GetKeys(database: 0).Select(key => key.Name)));
 
-    public IEnumerable<Key> GetKeys(int database) =>
-        Queued.Prepend(this).SelectMany(request => request._keys).Select(key => key with { Database = database }).Distinct();
+    public IEnumerable<Key> GetKeys(int database) => database == 0 && _keys.Length == 1
+        ? _keys
+        : Queued.Prepend(this).SelectMany(request => request._keys).Select(key => key with { Database = database }).Distinct();
 
     /// <summary>Returns the start of the command, for a trace.</summary>
     public override string ToString() => Name == "EXEC"

@@ -10,6 +10,8 @@ internal sealed class VirtualTimer(VirtualClock clock, TimerCallback callback, o
     /// <summary>Gets the actor that started the timer, or null if other code started it.</summary>
     public Actor? Owner { get; private set; }
 
+    public bool IsPeriodic => _period > TimeSpan.Zero;
+
     public TimeSpan Length { get; private set; }
 
     /// <summary>Gets or sets the time at which the timer elapses, in Unix milliseconds.</summary>
@@ -31,10 +33,17 @@ internal sealed class VirtualTimer(VirtualClock clock, TimerCallback callback, o
         return !_isDisposed;
     }
 
+    /// <summary>Extends a delay as if it had been repeated until shortly before a given time.</summary>
+    public void RepeatUntil(long time)
+    {
+        var length = (long)Math.Ceiling(Length.TotalMilliseconds);
+        Due += IsTimeout || length == 0 ? 0 : Math.Max(time - Due - 1, 0) / length * length;
+    }
+
     /// <summary>Queues the callback to the thread pool, and restarts the timer if it's periodic.</summary>
     public void Fire()
     {
-        Schedule(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
+        Schedule(IsPeriodic ? _period : Timeout.InfiniteTimeSpan);
         ThreadPool.UnsafeQueueUserWorkItem(_ => ExecutionContext.Run(_context ?? ExecutionContext.Capture()!, Invoke, state), state: null);
 
         void Invoke(object? argument)

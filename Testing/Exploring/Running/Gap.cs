@@ -12,6 +12,9 @@ internal enum GapKind
     /// <summary>An actor's background work resumed after the race.</summary>
     DelayedWork,
 
+    /// <summary>An actor waited for a virtual timer that belongs to no actor.</summary>
+    SetupTimer,
+
     /// <summary>One of several polling actors continued although no data had changed.</summary>
     PollingRivals,
 
@@ -35,6 +38,12 @@ internal enum GapKind
 
     /// <summary>A delay hadn't elapsed when the race ended.</summary>
     PendingTimer,
+
+    /// <summary>A virtual timer that belongs to no actor was pending when the race ended.</summary>
+    BackgroundTimer,
+
+    /// <summary>An actor had a virtual timeout while its command was waiting.</summary>
+    Timeout,
 }
 
 /// <summary>Describes something that a run didn't check.</summary>

@@ -7,7 +7,7 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// <summary>Records which steps of a race use each key, and what happens to the key's expiration.</summary>
 internal sealed class KeyRecorder(SteppedServer server)
 {
-    /// <summary>The length up to which replies are compared exactly. Longer replies can contain IDs, so only their pattern counts.</summary>
+    /// <summary>The length up to which replies are compared exactly. Longer ones can contain IDs, so only their pattern counts.</summary>
     private const int MaxExactBytes = 8;
 
     /// <summary>The length above which only the type of a reply is compared.</summary>
@@ -24,8 +24,8 @@ internal sealed class KeyRecorder(SteppedServer server)
     {
         foreach (var (key, expiresAt) in server.ListKeys())
         {
-            var record = Get($"{key}");
-            (record.IsMeantToStay, record.IsMeantToExpire, record.HadExpiration) = (expiresAt == 0, expiresAt > 0, expiresAt > 0);
+            var record = Observe(key);
+            (record.IsMeantToStay, record.IsMeantToExpire) = (expiresAt == 0, expiresAt > 0);
         }
     }
 
@@ -41,7 +41,9 @@ internal sealed class KeyRecorder(SteppedServer server)
         }
 
         var id = HashCode.Combine(history, request.Name, request.Arguments.Length);
-        _histories[actor] = history is null ? null : HashCode.Combine(id, Summarize(step.Reply), step.Choice.Fault & ExplorerFaults.Default);
+        _histories[actor] = history is null
+            ? null
+            : HashCode.Combine(id, Summarize(step.Reply), step.Choice.Fault & ExplorerFaults.Default);
         foreach (var (index, name) in step.Keys.Select(key => $"{key}").Union(step.Footprint.Writes).Index())
         {
             Get(name).Steps.UnionWith(history is null ? [] : [HashCode.Combine(id, index)]);
@@ -50,8 +52,7 @@ internal sealed class KeyRecorder(SteppedServer server)
         var hasRun = step.Choice.Fault is not (ExplorerFaults.DropRequest or ExplorerFaults.ErrorReply);
         foreach (var key in step.Keys)
         {
-            var record = Get($"{key}");
-            record.HadExpiration |= server.GetExpiration(key) > 0;
+            var record = Observe(key);
             record.IsMeantToStay |= hasRun && request.Queued.Prepend(request).Any(one => one.Name == "PERSIST");
             record.IsMeantToExpire |= !hasRun && request.Name is "EXPIRE" or "PEXPIRE" or "EXPIREAT" or "PEXPIREAT";
         }
@@ -64,8 +65,7 @@ internal sealed class KeyRecorder(SteppedServer server)
         awaited.ToList().ForEach(name => Get(name).IsAwaited = true);
         foreach (var (key, expiresAt) in server.ListKeys())
         {
-            var record = Get($"{key}");
-            (record.IsPermanent, record.HadExpiration) = (expiresAt == 0, record.HadExpiration || expiresAt > 0);
+            Observe(key).IsPermanent = expiresAt == 0;
         }
     }
 
@@ -75,6 +75,14 @@ internal sealed class KeyRecorder(SteppedServer server)
         <= MaxComparedBytes => Text.GetPattern(Encoding.Latin1.GetString(reply)),
         _ => $"{(char)reply[0]}",
     };
+
+    private KeyRecord Observe(Key key)
+    {
+        var (record, expiresAt) = (Get($"{key}"), server.GetExpiration(key));
+        record.HasExisted |= expiresAt is not null;
+        record.HadExpiration |= expiresAt > 0;
+        return record;
+    }
 
     private KeyRecord Get(string name) => _keys.TryGetValue(name, out var record) ? record : _keys[name] = new(name);
 }

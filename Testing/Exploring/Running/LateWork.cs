@@ -2,6 +2,14 @@ using RedisTopologies.Testing.Exploring.Clients;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
+/// <summary>Specifies how a real delay ended after a race.</summary>
+internal enum DelayResult
+{
+    Canceled,
+    Elapsed,
+    SentCommand,
+}
+
 /// <summary>Detects background work that the actors have left behind after a race.</summary>
 internal sealed class LateWork(Race race, RunContext context)
 {
@@ -27,28 +35,24 @@ internal sealed class LateWork(Race race, RunContext context)
         var known = context.History.Behaviors.Count;
         context.History.Behaviors.UnionWith(race.Actors.Select(race.GetBehavior));
         var (signals, isNew) = (context.Proxy.Signals, context.History.Behaviors.Count > known && _actors.Length == race.Actors.Count);
-        return WatchDelays()
-            ?? (isNew && _waiter.Until(() => signals != context.Proxy.Signals, Pace.Slow.Quiet - context.Mode.Pace.Quiet) ? Pace.Slow : Pace.Fast);
+        var quiet = Pace.Slow.Quiet - context.Mode.Pace.Quiet;
+        return WatchDelays() ?? (isNew && _waiter.Until(() => signals != context.Proxy.Signals, quiet) ? Pace.Slow : Pace.Fast);
     }
 
     /// <summary>Waits for the actors' real delays. Returns the needed pace if a delay leads to a command; otherwise, null.</summary>
     private Pace? WatchDelays()
     {
         var known = context.History.Delays;
-        foreach (var (actor, delay) in _actors.SelectMany(actor => actor.RealTimers.Delays.Select(delay => (actor, delay))).OrderBy(one => one.delay))
+        var delays = _actors.SelectMany(actor => actor.RealTimers.Delays.Select(delay => (Actor: actor, Length: delay)));
+        foreach (var (actor, delay) in delays.OrderBy(delay => delay.Length))
         {
-            if (!known.ContainsKey(delay) && known.Count < MaxDelays && delay <= context.Options.HangTimeout)
-            {
-                _waiter.Until(() => !actor.RealTimers.Delays.Contains(delay), delay + context.Mode.Pace.Stall);
-                _waiter.Settle(race.Actors, mayHaveBackgroundWork: true);
-                known[delay] = _actors.Any(other => context.Proxy.CountTurns(other) > 0);
-            }
-
-            if (!known.TryGetValue(delay, out var sendsCommand))
-            {
-                context.AddGaps(GapKind.PendingTimer, [actor]);
-            }
-            else if (sendsCommand)
+            // The work after a delay can differ in each run, so a short delay that elapses is awaited every time.
+            var waits = known.TryGetValue(delay, out var earlier)
+                ? earlier == DelayResult.Elapsed && delay <= Pace.Fast.Stall
+                : known.Count < MaxDelays && delay <= context.Options.HangTimeout;
+            var result = waits ? known[delay] = Await(actor, delay) : known.GetValueOrDefault(delay, DelayResult.Elapsed);
+            context.AddGaps(GapKind.PendingTimer, !waits && result == DelayResult.Elapsed ? [actor] : []);
+            if (result == DelayResult.SentCommand)
             {
                 var isShort = 2 * delay <= Pace.Slowest.Quiet && context.Mode.Pace != Pace.Slowest;
                 context.AddGaps(GapKind.DelayedWork, isShort ? [] : [actor]);
@@ -57,5 +61,14 @@ internal sealed class LateWork(Race race, RunContext context)
         }
 
         return null;
+    }
+
+    private DelayResult Await(Actor actor, TimeSpan delay)
+    {
+        var hasElapsed = _waiter.Until(() => actor.RealTimers.HaveElapsed(delay), delay + Pace.Fast.Stall);
+        _waiter.Settle(race.Actors, mayHaveBackgroundWork: true);
+        return _actors.Any(other => context.Proxy.CountTurns(other) > 0) ? DelayResult.SentCommand
+            : hasElapsed ? DelayResult.Elapsed
+            : DelayResult.Canceled;
     }
 }

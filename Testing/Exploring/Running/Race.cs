@@ -30,13 +30,15 @@ internal sealed class Race(IReadOnlyList<Actor> actors, RunContext context)
     public Pace NeededPace => _turns.NeededPace;
 
     /// <summary>Gets the mode that the actors need. Its pace is that of the run.</summary>
-    public Mode NeededMode => context.Mode with
-    {
-        Sharing = context.Mode.Sharing | (context.Proxy.Clients.Exists(client => client.IsShared) ? Sharing.Connection : Sharing.None)
-            | (_turns.HasLock ? Sharing.Lock : Sharing.None),
-        HasWaits = context.Mode.HasWaits || _turns.HasWaits,
-        HasDelays = context.Mode.HasDelays || context.Gaps.Any(gap => gap.Kind == GapKind.RealDelay),
-    };
+    /// <remarks>Until a shared connection is gated, actors hold each other up on it, so their waits aren't meaningful.</remarks>
+    public Mode NeededMode => !context.Mode.Sharing.HasFlag(Sharing.Connection) && context.Proxy.Clients.Exists(client => client.IsShared)
+        ? context.Mode with { Sharing = context.Mode.Sharing | Sharing.Connection }
+        : context.Mode with
+        {
+            Sharing = context.Mode.Sharing | (_turns.HasLock ? Sharing.Lock : Sharing.None),
+            HasWaits = context.Mode.HasWaits || _turns.HasWaits,
+            HasDelays = context.Mode.HasDelays || context.Gaps.Any(gap => gap.Kind == GapKind.RealDelay),
+        };
 
     /// <summary>Runs the race until every actor has finished or can't continue.</summary>
     /// <param name="schedule">Chooses the steps.</param>
@@ -64,6 +66,8 @@ internal sealed class Race(IReadOnlyList<Actor> actors, RunContext context)
         Hung = [.. actors.Where(actor => !actor.IsOver)];
         context.AddGaps(GapKind.AbandonedActor, Hung);
         context.AddGaps(GapKind.PendingTimer, actors.Where(actor => !actor.IsStopped && context.Proxy.Clock.HasDelay(actor)));
+        var hasOtherDelay = context.Proxy.Clock.Timers.Exists(timer => timer is { Owner: null, IsTimeout: false });
+        context.AddGaps(GapKind.BackgroundTimer, hasOtherDelay ? actors : []);
         Hung.ToList().ForEach(actor => _turns.Stepper.Crash(actor, new(string.Empty)));
         _keys?.End(awaited: Hung.SelectMany(actor => _turns.Polling.GetKeys(actor.Index)));
     }
@@ -80,12 +84,13 @@ internal sealed class Race(IReadOnlyList<Actor> actors, RunContext context)
 
         // Faults come first, so that each is tried at the earliest of its equivalent positions.
         var choice = schedule.Choose([.. ready.SelectMany(ListFaults), .. ready.Select(actor => new Choice(actor.Index))]);
-        context.AddGaps(GapKind.Polling, actors.Except(ready).Where(_turns.CanStep));
+        context.AddGaps(GapKind.Polling, actors.Where(actor => !ready.Contains(actor) && _turns.CanStep(actor)));
         var chosen = ready.First(actor => actor.Index == choice.Actor);
         var needsCommand = choice.IsFault && _turns.IsGated(chosen);
-        var canFailOver = remainingFaults > (choice.IsFault && !needsCommand ? 1 : 0) && context.Options.Faults.HasFlag(ExplorerFaults.Failover);
-        var step = _turns.Take(
-            chosen, () => needsCommand ? schedule.ChooseFault([.. _turns.Stepper.GetFaults(chosen)]) : choice, canFailOver ? Steps.Count + 1 : null)!;
+        var canFailOver = remainingFaults > (choice.IsFault && !needsCommand ? 1 : 0)
+            && context.Options.Faults.HasFlag(ExplorerFaults.Failover);
+        Choice? Choose() => needsCommand ? schedule.ChooseFault([.. _turns.Stepper.GetFaults(chosen)]) : choice;
+        var step = _turns.Take(chosen, Choose, canFailOver ? Steps.Count + 1 : null)!;
         Steps.Add(step);
         _faults |= step.Choice.Fault;
         _keys?.Add(step);

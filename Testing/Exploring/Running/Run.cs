@@ -13,6 +13,9 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
 {
     private const string MissingRace = $"The scenario must call {nameof(ExplorerRun.RaceAsync)}, and await it.";
 
+    /// <summary>The number of virtual delays that elapse for stopped actors, which may retry forever.</summary>
+    private const int MaxUnwindDelays = 20;
+
     /// <summary>The shortest timeout for the code before and after the race.</summary>
     private static readonly TimeSpan MinScenarioTimeout = TimeSpan.FromSeconds(30);
 
@@ -58,7 +61,7 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
         (_hasLateCall && !Gaps.Any(gap => gap.Kind == GapKind.DelayedWork)) || NeededPace.Quiet > Mode.Pace.Quiet;
 
     /// <summary>Gets the fastest pace that waits long enough for the background work in this run.</summary>
-    public Pace NeededPace => _latePace.OrSlower(_waiter.HasSeenLateWork ? Pace.Slow : Race?.NeededPace ?? Pace.Fast);
+    public Pace NeededPace => _latePace.OrSlower(_waiter.NeededPace).OrSlower(Race?.NeededPace ?? Pace.Fast);
 
     /// <inheritdoc cref="Race.NeededMode"/>
     public Mode NeededMode => Race?.NeededMode ?? Mode;
@@ -72,10 +75,11 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
         return client;
     }
 
-    /// <summary>Returns the clock. Before the race, it's set to a whole minute, so that time windows end alike in every run.</summary>
+    /// <summary>Returns the clock. It starts at a whole minute, so that time windows end alike in every run.</summary>
     public TimeProvider GetClock()
     {
-        if (Interlocked.Exchange(ref _clockRequests, 1) == 0 && !_requested.Task.IsCompleted && !_isDisposed)
+        context.History.UsesClock = true;
+        if (Interlocked.Exchange(ref _clockRequests, 1) == 0 && Race is null or { Steps.Count: 0 } && !_isDisposed)
         {
             context.Server.Rewind();
         }
@@ -127,6 +131,7 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
     /// <exception cref="InvalidOperationException">The scenario uses the run incorrectly.</exception>
     public void Execute(Func<ExplorerRun, Task> body, ISchedule schedule, int maxFaults)
     {
+        _ = context.History.UsesClock ? GetClock() : null;
         var scenario = Task.CompletedTask;
         _ = WaitFor(() => Task.WhenAny(scenario = start(() => body(new(this))), _requested.Task), ScenarioTimeout);
         if (!_requested.Task.IsCompleted)
@@ -268,12 +273,23 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
         actors.SelectMany(actor => actor.Accesses).ToList().ForEach(access => access.Turn.TrySetCanceled());
         _ended.TrySetCanceled();
         _proxy.ServeUnheld();
-        _waiter.Until(() => actors.All(actor => actor.IsFinished || !actor.HasStarted || _proxy.Clock.HasDelay(actor)), UnwindTimeout);
+        Unwind([.. actors.Where(actor => actor.HasStarted)]);
         _waiter.Until(scenario, context.Options.HangTimeout);
         _ = scenario.Exception;
         if (!_owned.IsEmpty)
         {
             _ = WaitFor(() => Task.Run(DisposeOwnedAsync), context.Options.HangTimeout);
+        }
+    }
+
+    /// <summary>Waits for the stopped actors to finish, and ends their virtual delays.</summary>
+    private void Unwind(Actor[] actors)
+    {
+        VirtualTimer? FindDelay() => _proxy.Clock.Timers.Find(timer => timer is { Owner.IsFinished: false, IsTimeout: false });
+        bool CanContinue() => Array.TrueForAll(actors, actor => actor.IsFinished) || FindDelay() is not null;
+        for (var delays = 0; delays < MaxUnwindDelays && _waiter.Until(CanContinue, UnwindTimeout) && FindDelay() is { } delay; delays++)
+        {
+            delay.Fire();
         }
     }
 

@@ -8,7 +8,13 @@ internal sealed record RunContext(SteppedServer Server, Proxy Proxy, Waiter Wait
 {
     public HashSet<Gap> Gaps { get; } = [];
 
-    public void AddGaps(GapKind kind, IEnumerable<Actor> actors) => Gaps.UnionWith(actors.Select(actor => new Gap(kind, actor.Name)));
+    public void AddGaps(GapKind kind, IEnumerable<Actor> actors)
+    {
+        foreach (var actor in actors)
+        {
+            Gaps.Add(new(kind, actor.Name));
+        }
+    }
 
     /// <summary>Determines whether the options let a key expire while an actor is paused. If they don't, a gap is recorded.</summary>
     public bool TryAllowExpiration(Key key, long expiresAt)
@@ -30,9 +36,12 @@ internal sealed class RunHistory
     /// <summary>Gets the hashes of the command sequences after which a run has waited for late background work.</summary>
     public HashSet<int> Behaviors { get; } = [];
 
-    /// <summary>Gets the real delays that a run has waited for after its race, and whether each led to a command.</summary>
-    public Dictionary<TimeSpan, bool> Delays { get; } = [];
+    /// <summary>Gets the real delays that a run has waited for after its race, and how each ended.</summary>
+    public Dictionary<TimeSpan, DelayResult> Delays { get; } = [];
 
-    /// <summary>Gets the actors and key patterns for which polling has continued until its time limit.</summary>
-    public HashSet<string> EndlessPolls { get; } = new(StringComparer.Ordinal);
+    /// <summary>Gets the waits in which polling actors didn't give up, and whether they were watched until the end of the wait.</summary>
+    public Dictionary<string, bool> Waits { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Gets or sets a value indicating whether the scenario uses the virtual clock.</summary>
+    public bool UsesClock { get; set; }
 }

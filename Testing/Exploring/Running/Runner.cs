@@ -24,9 +24,11 @@ internal sealed class Runner(Func<ExplorerRun, Task> scenario, ExplorerOptions o
     public (Run Run, string? Divergence) Repeat(ReplayToken token, Mode mode)
     {
         var schedule = new FixedSchedule(token.Choices);
-        var faults = token.Choices.Aggregate(options.Faults, (all, choice) => all | choice.Fault);
+
+        // Allow every fault and pause, so that a token works without the options that found it.
+        var permissive = options with { Faults = ExplorerFaults.All, MaxPause = ExplorerOptions.MaxTime };
         var slow = mode.OrSlower(Pace.Slow) with { Sharing = token.Sharing };
-        var run = Execute(schedule, token.Choices.Count(choice => choice.IsFault), slow, options with { Faults = faults }, isTraced: true);
+        var run = Execute(schedule, token.Choices.Count(choice => choice.IsFault), slow, permissive, isTraced: true);
         return (run, schedule.Divergence);
     }
 

@@ -41,13 +41,14 @@ internal sealed class SharedConnections(IReadOnlyList<Actor> actors, RunContext 
     public bool Free()
     {
         // A crash stops the whole process, including the actors that hadn't used its client yet.
-        _proxy.Gate.Calls.Where(call => call.Client.IsStopped).ToList().ForEach(call => call.Call.Actor!.Stop(isBystander: true));
+        _proxy.Clients.Where(client => client.IsStopped).SelectMany(client => client.Users).ToList()
+            .ForEach(user => user.Stop(isBystander: true));
         Connection[] ListOccupied() => [.. _proxy.Connections.Where(one => one.Occupant is not null && !one.Client.IsStopped)];
         Array.ForEach(Array.FindAll(ListOccupied(), connection => connection.CanPark), Park);
 
         // The client also runs a transaction or a blocking command exclusively in production, so waiting for one loses no order.
         context.AddGaps(GapKind.FixedOrder, ListOccupied()
-            .Where(connection => connection is { Watched.Count: 0, IsBlocked: false } && HoldsUpOthers(connection))
+            .Where(connection => connection is { Watched.Count: 0, IsBlocked: false } && BlocksOthers(connection))
             .Select(connection => connection.Occupant!.Actor).OfType<Actor>());
         return ListOccupied().Length > 0;
     }
@@ -63,7 +64,7 @@ internal sealed class SharedConnections(IReadOnlyList<Actor> actors, RunContext 
         connection.Occupant is { } occupant && (occupant.Multiplexer is null || occupant.Multiplexer == call.Call.Multiplexer)
         && !(connection.IsBlocked && call.Call.Multiplexer is null));
 
-    private bool HoldsUpOthers(Connection connection) => _proxy.Gate.Calls.Where(call => FindObstruction(call) == connection)
+    private bool BlocksOthers(Connection connection) => _proxy.Gate.Calls.Where(call => FindObstruction(call) == connection)
         .Select(call => call.Call).Concat(connection.Held.Concat(connection.Parked).Select(request => request.Call))
         .Any(call => call is not null && call.Actor != connection.Occupant!.Actor);
 
@@ -72,7 +73,8 @@ internal sealed class SharedConnections(IReadOnlyList<Actor> actors, RunContext 
         // The connection's queue is the one that has an entry for each held command.
         var queues = connection.Client.FindReplyQueues();
         ReplyQueue? Match() => queues.FindAll(queue => queue.Count > 0) is [var only] && only.Count == connection.Held.Count ? only : null;
-        if (queues.Count > 0 && context.Waiter.Until(() => Match() is not null, ReadTimeout) && connection.CanPark && Match() is { } replies)
+        if (queues.Count > 0 && context.Waiter.Until(() => Match() is not null, ReadTimeout)
+            && connection.CanPark && Match() is { } replies)
         {
             connection.Park(replies);
             _proxy.ServeUnheld();

@@ -10,13 +10,14 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
     /// <summary>The number of times that the clock jumps forward in a race before the actors count as hung.</summary>
     private const int MaxJumps = 8;
 
-    /// <summary>The number of commands and delays for which an actor with virtual delays polls before the clock jumps.</summary>
-    private const int MaxVirtualPolls = 200;
+    /// <summary>The number of commands and delays for which actors with virtual delays poll before the clock jumps.</summary>
+    private const int MaxVirtualPolls = 20_000;
 
-    /// <summary>The real time for which actors poll before the clock jumps, or before they count as hung after a fault.</summary>
-    private static readonly TimeSpan PollingTime = TimeSpan.FromMilliseconds(500);
+    /// <summary>The number of commands and delays from which a virtual wait is long enough to be skipped in later runs.</summary>
+    private const int MinSkippedPolls = 50;
 
     private int _jumps;
+    private int _waits;
 
     private IEnumerable<Actor> Stalled => actors.Where(actor => actor is { IsStalled: true, IsOver: false });
 
@@ -43,48 +44,63 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
     private bool Wait(bool hasFault)
     {
         var (start, serverStart, next) = (Stopwatch.GetTimestamp(), context.Server.Now, FindNextEvent(hasFault));
-        var (isVirtual, poll) = (Pollers.Any(turns.Time.UsesTimers), DescribePolling());
-        var isBrief = (hasFault || next is not null) && !Stalled.Any(MayResume);
-        if (isBrief && !isVirtual && !(next - serverStart < PollingTime.TotalMilliseconds) && context.History.EndlessPolls.Contains(poll))
+        var (isVirtual, wait) = (Pollers.Any(turns.Time.UsesTimers), Pollers.Any() ? Describe(next - serverStart) : null);
+        var wasWatched = false;
+        var isKnown = wait is not null && context.History.Waits.TryGetValue(wait, out wasWatched);
+        if (isKnown && !(isVirtual && wasWatched))
         {
+            context.AddGaps(GapKind.SkippedPolls, wasWatched ? [] : Pollers);
             return false;
         }
 
-        var limit = isBrief ? PollingTime : context.Options.HangTimeout;
-        for (var polls = 0; isVirtual ? polls < MaxVirtualPolls : Stopwatch.GetElapsedTime(start) < limit; polls++)
+        for (var polls = 0; isVirtual ? polls < MaxVirtualPolls : Stopwatch.GetElapsedTime(start) < context.Options.HangTimeout; polls++)
         {
-            if (IsOver || !WaitForActor(canJump: next is not null))
+            if (IsOver || !WaitForActor())
             {
                 return false;
             }
 
-            if (!isVirtual)
+            if (!isVirtual || Stalled.Any(context.Waiter.IsWaiting))
             {
                 // Advance the server's clock in real time, because an actor may be waiting for a key to expire.
                 AdvanceTo(serverStart + (long)Stopwatch.GetElapsedTime(start).TotalMilliseconds);
             }
+            else if (isKnown)
+            {
+                Pollers.ToList().ForEach(actor => turns.Time.FindTimer(actor)?.RepeatUntil(next!.Value));
+            }
 
-            Poll(hasFault);
+            context.Waiter.Hurry(() => Poll(hasFault));
             if (turns.ListReady().Count > 0)
             {
+                Remember(context.Server.Now >= next && (!isVirtual || polls >= MinSkippedPolls) ? wait : null, wasWatched: true);
                 return true;
             }
         }
 
-        context.History.EndlessPolls.UnionWith(Pollers.Any() ? [poll] : []);
+        context.AddGaps(GapKind.SkippedPolls, Pollers);
+        Remember(wait, wasWatched: false);
         return false;
     }
 
-    /// <summary>Determines whether a stalled actor may resume without the help of another actor or of the clock.</summary>
-    private bool MayResume(Actor actor) =>
-        context.Mode is not { HasWaits: true, HasDelays: false } || actor.RealTimers.Delays.Any(delay => delay <= context.Options.HangTimeout);
-
-    private bool WaitForActor(bool canJump)
+    /// <summary>Records that the polling actors didn't give up during a wait, so that later runs can skip the same wait.</summary>
+    private void Remember(string? wait, bool wasWatched)
     {
-        var waits = Stalled.Any(actor => !canJump || !context.Proxy.Clock.Timers.Exists(timer => timer.Owner is null) || actor.RealTimers.Delays.Any());
-        IEnumerable<Actor> ListResumed() => actors.Where(actor => actor is { IsStalled: true, IsStopped: false } && context.Waiter.IsWaiting(actor));
+        if (wait is not null)
+        {
+            context.History.Waits[wait] = wasWatched;
+        }
+    }
+
+    /// <summary>Waits until a polling actor can make an attempt, or a stalled one has resumed. Returns false if neither happens.</summary>
+    private bool WaitForActor()
+    {
+        IEnumerable<Actor> ListResumed() =>
+            actors.Where(one => one is { IsStalled: true, IsStopped: false } && context.Waiter.IsWaiting(one));
+        var hasSetupTimer = context.Proxy.Clock.Timers.Exists(timer => timer.Owner is null);
+        var mayResume = Stalled.Any(actor => !hasSetupTimer || actor.RealTimers.HasDelayWithin(context.Options.HangTimeout));
         var canContinue = context.Waiter.Until(
-            () => actors.Any(turns.CanStep) || ListResumed().Any(), waits ? context.Options.HangTimeout : TimeSpan.Zero);
+            () => actors.Any(turns.CanStep) || ListResumed().Any(), mayResume ? context.Options.HangTimeout : TimeSpan.Zero);
         context.AddGaps(GapKind.RealDelay, actors.Count > 1 ? ListResumed() : []);
         return canContinue;
     }
@@ -103,13 +119,16 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
 
     private bool Jump(bool hasFault)
     {
-        if (FindNextEvent(hasFault) is not { } time || _jumps++ == MaxJumps)
+        // A jump to the end of another actor's delay leads to a step, so it needs no limit of its own.
+        if (FindNextEvent(hasFault) is not { } time
+            || (!(time > context.Server.Now && actors.Any(actor => turns.Time.FindTimer(actor)?.Due == time)) && _jumps++ == MaxJumps))
         {
             return false;
         }
 
-        context.AddGaps(GapKind.SkippedPolls, Pollers);
+        var stalled = context.Proxy.Clock.Timers.Exists(timer => timer is { Owner: null, IsTimeout: false }) ? Stalled.ToArray() : [];
         AdvanceTo(time);
+        context.AddGaps(GapKind.SetupTimer, actors.Count > 1 ? stalled.Except(Stalled) : []);
         return true;
     }
 
@@ -122,10 +141,11 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
     }
 
     /// <summary>Returns the time of the next timer, timeout, or expiration that can resume an actor, or null if there is none.</summary>
-    /// <remarks>Without a fault, an actor that polls in real time must finish within the hang timeout, so expirations don't count.</remarks>
+    /// <remarks>Without a fault, an actor that polls in real time must finish by the hang timeout, so expirations don't count.</remarks>
     private long? FindNextEvent(bool hasFault)
     {
-        var polled = Pollers.Where(actor => hasFault || turns.Time.UsesTimers(actor)).SelectMany(actor => turns.Polling.GetKeys(actor.Index))
+        var polled = Pollers.Where(actor => hasFault || turns.Time.UsesTimers(actor))
+            .SelectMany(actor => turns.Polling.GetKeys(actor.Index))
             .ToHashSet(StringComparer.Ordinal);
         long?[] times =
         [
@@ -138,6 +158,10 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
         return times.Min();
     }
 
-    private string DescribePolling() =>
-        string.Join(' ', Pollers.SelectMany(actor => turns.Polling.GetKeys(actor.Index).Select(Text.GetPattern).Distinct().Prepend(actor.Name)));
+    /// <summary>Returns text that identifies a wait across runs: its position in the race, its length, and who is polling what.</summary>
+    private string Describe(long? milliseconds) => string.Join(' ', [
+        _waits++,
+        milliseconds,
+        .. Pollers.SelectMany(actor => turns.Polling.GetKeys(actor.Index).Select(Text.GetPattern).Distinct().Prepend(actor.Name)),
+    ]);
 }

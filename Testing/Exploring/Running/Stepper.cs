@@ -102,7 +102,8 @@ internal sealed class Stepper(RunContext context, Action<long, Footprint> pauseU
         faults.AddRange(request.MayWrite || request is { MayPublish: false, IsSubscription: false, Name: not "WATCH" }
             ? [With(ExplorerFaults.ErrorReply)]
             : []);
-        foreach (var (index, key) in request.GetKeys(connection.Database).Index())
+        var losesKeys = (context.Options.Faults & (ExplorerFaults.Expiration | ExplorerFaults.Eviction)) != ExplorerFaults.None;
+        foreach (var (index, key) in losesKeys ? request.GetKeys(connection.Database).Index() : [])
         {
             var expiresAt = _server.GetExpiration(key);
             var canExpire = expiresAt > 0 && context.TryAllowExpiration(key, expiresAt.Value);

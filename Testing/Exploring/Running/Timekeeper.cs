@@ -1,21 +1,26 @@
 using System.Globalization;
 using RedisTopologies.Testing.Exploring.Clients;
 using RedisTopologies.Testing.Exploring.Search;
+using RedisTopologies.Testing.Exploring.Server;
 
 namespace RedisTopologies.Testing.Exploring.Running;
 
 /// <summary>Decides when the timers of <see cref="ExplorerRun.TimeProvider"/> can fire, and advances the clock to them.</summary>
 /// <remarks>
-/// A delay can end before the steps of other actors, which amounts to pausing those actors. Such a pause must not act as a fault, so it
-/// never expires a key that they have used, and it doesn't count toward their timeouts.
+/// A delay can end before the steps of other actors, which amounts to pausing those actors. Such a pause doesn't count toward their
+/// timeouts. Unless the expiration fault is enabled, it also can't expire a key that they have used or that the setup created.
 /// </remarks>
 internal sealed class Timekeeper(RunContext context)
 {
-    /// <summary>The number of delays that elapse for an actor that has finished, or in a row before the other actors go first.</summary>
+    /// <summary>The number of delays that elapse for an actor that has finished. Its background work may never end.</summary>
+    private const int MaxBackgroundDelays = 5;
+
+    /// <summary>The number of consecutive delays after which an actor lets the others go first.</summary>
     private const int MaxDelays = PollingDetector.MaxAttempts;
 
     private readonly VirtualClock _clock = context.Proxy.Clock;
     private readonly List<(Actor Actor, Step Step)> _steps = [];
+    private readonly Dictionary<Key, long> _initialKeys = context.Server.ListKeys();
     private readonly List<Actor> _backgroundDelays = [];
 
     /// <summary>Determines whether an actor has waited for a timer in this race.</summary>
@@ -24,10 +29,20 @@ internal sealed class Timekeeper(RunContext context)
     public void Record(Actor actor, Step step) => _steps.Add((actor, step));
 
     /// <summary>Returns the timer that an actor is waiting for, or null if there is none.</summary>
-    public VirtualTimer? FindTimer(Actor actor) =>
-        _clock.Timers.IsEmpty || actor.IsStopped || context.Proxy.CountTurns(actor) > 0 || _backgroundDelays.Count(actor.Equals) == MaxDelays
-            ? null
-            : _clock.Timers.Where(timer => timer.Owner == actor && (!actor.IsFinished || _clock.HasDelay(actor))).MinBy(timer => timer.Due);
+    public VirtualTimer? FindTimer(Actor actor)
+    {
+        if (_clock.Timers.IsEmpty || actor.IsStopped || context.Proxy.CountTurns(actor) > 0
+            || _clock.Timers.Where(timer => timer.Owner == actor).MinBy(timer => timer.Due) is not { } next)
+        {
+            return null;
+        }
+
+        // A finished actor's delay may be left over from Task.WhenAny, so it must not expire a key before the result is checked.
+        return !actor.IsFinished
+            || (_clock.HasDelay(actor) && _backgroundDelays.Count(actor.Equals) < MaxBackgroundDelays && !ListExpiring(next.Due).Any())
+                ? next
+                : null;
+    }
 
     /// <summary>Determines whether an actor's next step can be the end of its timer.</summary>
     /// <param name="actor">The actor.</param>
@@ -35,7 +50,7 @@ internal sealed class Timekeeper(RunContext context)
     /// <param name="isPolling">Determines whether an actor is polling. Its attempts come first, because it may give up.</param>
     public bool CanFire(Actor actor, IEnumerable<Actor> all, Predicate<Actor> isPolling)
     {
-        if (FindTimer(actor) is not { } timer)
+        if (FindTimer(actor) is not { } timer || (actor.IsStalled && actor.RealTimers.HasDelayWithin(context.Options.HangTimeout)))
         {
             return false;
         }
@@ -45,7 +60,7 @@ internal sealed class Timekeeper(RunContext context)
         {
             // A timeout elapses only if nothing else can happen first.
             return paused.Count == 0 && !(context.Server.NextTimeout < timer.Due)
-                && !all.Any(other => other.IsStalled && other.RealTimers.Delays.Any(delay => delay <= context.Options.HangTimeout));
+                && !all.Any(other => other.IsStalled && other.RealTimers.HasDelayWithin(context.Options.HangTimeout));
         }
 
         return paused.Count == 0 || (!paused.Exists(isPolling) && !IsLooping(actor) && !ExpiresKeyOf(paused, timer.Due));
@@ -94,8 +109,11 @@ internal sealed class Timekeeper(RunContext context)
         return isLooping;
     }
 
-    private bool ExpiresKeyOf(List<Actor> paused, long time) => context.Server.ListKeys()
-        .Where(key => key.Value > 0 && key.Value < time
-            && _steps.Exists(one => paused.Contains(one.Actor) && one.Step.Footprint.Used.Contains($"{key.Key}")))
+    private IEnumerable<KeyValuePair<Key, long>> ListExpiring(long time) =>
+        context.Server.ListKeys().Where(key => key.Value > 0 && key.Value < time);
+
+    private bool ExpiresKeyOf(List<Actor> paused, long time) => ListExpiring(time)
+        .Where(key => _initialKeys.ContainsKey(key.Key)
+            || _steps.Exists(one => paused.Contains(one.Actor) && one.Step.Footprint.Used.Contains($"{key.Key}")))
         .Any(key => !context.TryAllowExpiration(key.Key, key.Value));
 }

@@ -40,7 +40,7 @@ internal sealed class Turns
     /// <summary>Gets a value indicating whether a step has resumed another actor without sending it anything through Redis.</summary>
     public bool HasLock { get; private set; }
 
-    public IEnumerable<Actor> WithHandlers => _actors.Concat(_proxy.Clients.Select(client => client.Handlers).OfType<Actor>());
+    public IEnumerable<Actor> WithHandlers => _actors.Concat(_proxy.Handlers);
 
     public bool CanStep(Actor actor) => !actor.IsStopped
         && (!actor.HasStarted || Stepper.CanStep(actor) || IsGated(actor) || Time.CanFire(actor, WithHandlers, IsPolling));
@@ -64,8 +64,9 @@ internal sealed class Turns
         var (timers, reads, isGated) = (_proxy.Clock.Timers, _proxy.Clock.Reads, IsGated(actor));
         var idle = _actors.Where(other => other != actor && other is { HasStarted: true, IsOver: false } && !HasRequest(other)).ToArray();
         var stalled = Array.FindAll(idle, other => other.IsStalled);
-        var handlers = WithHandlers.Where(other => other.IsHandler && HasRequest(other)).ToArray();
+        var handlers = _proxy.Handlers.Where(HasRequest).ToArray();
         _context.History.HasSynchronousActor |= actor is { HasStarted: true, HasReturnedTask: false };
+        var timeouts = actor.RealTimers.Timeouts;
         _proxy.Resumed = actor;
         if (isGated)
         {
@@ -84,12 +85,20 @@ internal sealed class Turns
         _proxy.ServeUnheld();
 
         // An actor with an earlier delay appears to be waiting, even if the step has resumed it.
-        var hasEarlierDelay = timers.Exists(timer => timer is { Owner.IsStopped: false, IsTimeout: false } && _proxy.Clock.Timers.Contains(timer));
+        var hasEarlierDelay = timers.Exists(
+            timer => timer is { Owner.IsStopped: false, IsTimeout: false } && _proxy.Clock.Timers.Contains(timer));
         _waiter.Settle(_actors, mayHaveBackgroundWork: (isConcurrent && !actor.IsStopped) || step.Footprint.IsGlobal || hasEarlierDelay);
         step.Footprint.OccupiesConnection = _shared?.Free() == true;
         step.Footprint.UsesClock |= reads != _proxy.Clock.Reads;
         Time.Record(actor, step);
         ObserveResumed(step, idle, stalled, handlers);
+        if (timeouts != actor.RealTimers.Timeouts && _actors.Count > 1)
+        {
+            // The actor may have been waiting for another one, which had no turn before the timeout.
+            HasWaits = true;
+            _context.AddGaps(GapKind.RealDelay, [actor]);
+        }
+
         return step;
     }
 
@@ -119,6 +128,7 @@ internal sealed class Turns
         }
 
         var (signals, client) = (_proxy.Signals, _proxy.FindConnection(actor)?.Client);
+        _context.AddGaps(GapKind.Timeout, _proxy.Clock.Timers.Exists(timer => timer.Owner == actor && timer.IsTimeout) ? [actor] : []);
         var step = Stepper.Perform(actor, choice, undoNumber);
         Polling.Record(actor.Index, step is { Footprint.Writes.Count: 0, Request: { } request } ? request.Signature : "", step.Footprint);
         if (choice.Fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply && client!.CanFlush)
@@ -159,7 +169,9 @@ internal sealed class Turns
     /// <param name="handlers">The handlers that had a command before the step.</param>
     private void ObserveResumed(Step step, Actor[] idle, Actor[] stalled, Actor[] handlers)
     {
-        var resumed = idle.Where(actor => actor.IsFinished || HasRequest(actor)).Union(stalled.Where(actor => !actor.IsStalled));
+        var resumed = idle.Length == 0
+            ? []
+            : idle.Where(actor => actor.IsFinished || HasRequest(actor)).Union(stalled.Where(actor => !actor.IsStalled));
         foreach (var actor in resumed.Where(actor => !actor.IsStopped))
         {
             if (stalled.Contains(actor) && actor.RealTimers.HasFired)
@@ -173,7 +185,7 @@ internal sealed class Turns
         }
 
         // Only the delivery of a message starts a handler, so one that appears after any other step was late.
-        if (!step.Footprint.IsGlobal && WithHandlers.Except(handlers).Any(other => other.IsHandler && HasRequest(other)))
+        if (!step.Footprint.IsGlobal && _proxy.Handlers.Any(other => HasRequest(other) && !handlers.Contains(other)))
         {
             NeededPace = Pace.Slow;
         }

@@ -16,27 +16,41 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     /// <remarks>It must exceed an idle poll, which lasts until the next timer tick. On Windows, that takes up to 16 ms.</remarks>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(OperatingSystem.IsWindows() ? 20 : 10);
 
+    /// <summary>The time for which a wait polls without blocking. Most replies are handled faster than a thread can wake up.</summary>
+    private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(1);
+
     /// <summary>The time to wait for the exploration's work items before they're abandoned.</summary>
     private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The time for which the code before or after the race must be idle before its delay elapses.</summary>
     private static readonly TimeSpan DelayIdleTime = TimeSpan.FromMilliseconds(10);
 
-    private readonly Pace _pace = mode.Pace;
+    /// <summary>The idle time for the other timers before or after the race.</summary>
+    private static readonly TimeSpan TimerIdleTime = TimeSpan.FromSeconds(2);
+
+    private Pace _pace = mode.Pace;
 
     /// <summary>Gets the time after which an idle actor stalls.</summary>
     public TimeSpan Stall => mode.GetStall(hangTimeout);
 
-    /// <summary>Gets a value indicating whether background work appeared after a step that wasn't expected to start any.</summary>
-    public bool HasSeenLateWork { get; private set; }
+    /// <summary>Gets the pace that's needed for the background work of steps that weren't expected to start any.</summary>
+    public Pace NeededPace { get; private set; } = Pace.Fast;
 
     /// <summary>Gets the total time that this instance has waited, excluding long pauses.</summary>
     private TimeSpan Waited { get; set; }
 
+    /// <summary>Runs an action with at most a short period of quiet. A polling actor can make thousands of attempts.</summary>
+    public void Hurry(Action action)
+    {
+        _pace = mode.Pace == Pace.Fast ? Pace.Fast : Pace.Careful;
+        action();
+        _pace = mode.Pace;
+    }
+
     /// <summary>Serves the clients until a condition is true. Returns false if the timeout elapses first.</summary>
     public bool Until(Func<bool> condition, TimeSpan timeout)
     {
-        for (var end = Waited + timeout; !condition();)
+        for (var (end, spinEnd) = (Waited + timeout, Waited + SpinTime); !condition();)
         {
             if (Waited >= end)
             {
@@ -45,7 +59,9 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
 
             cancellationToken.ThrowIfCancellationRequested();
             var start = TimeProvider.System.GetTimestamp();
-            proxy.Pump(milliseconds: 1);
+            var isSpinning = Waited < spinEnd;
+            _ = isSpinning && Thread.Yield();
+            proxy.Pump(isSpinning ? 0 : 1);
             Waited += TimeProvider.System.GetElapsedTime(start) is var slice && slice < MaxSlice ? slice : MaxSlice;
         }
 
@@ -64,17 +80,21 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     {
         var (end, earlier, task) = (Waited + timeout, proxy.Clock.Timers, start());
         bool IsDone() => task.IsCompleted || condition();
-        VirtualTimer? FindDelay() => proxy.Clock.Timers.Where(timer => timer is { Owner: null, IsTimeout: false } && !earlier.Contains(timer))
-            .MinBy(timer => timer.Due);
-        while (Waited < end && Until(task, end - Waited, () => IsDone() || FindDelay() is not null) && !IsDone())
+        bool IsNewDelay(VirtualTimer timer) => timer is { IsTimeout: false, IsPeriodic: false } && !earlier.Contains(timer);
+        VirtualTimer? FindTimer() => proxy.Clock.Timers.Where(timer => timer.Owner is null).MinBy(timer => (!IsNewDelay(timer), timer.Due));
+        while (Waited < end && Until(task, end - Waited, () => IsDone() || FindTimer() is not null) && !IsDone())
         {
-            // A blocked thread may be waiting for a host that is starting on another thread, so it gets more time.
-            var traffic = proxy.Traffic;
             WaitForPool(IsDone);
-            if (!Until(() => IsDone() || traffic != proxy.Traffic, proxy.Pool.HasThreads ? PoolTimeout : DelayIdleTime)
-                && IsQuiet([], Pace.Careful.Quiet) && !IsDone() && FindDelay() is { } delay)
+
+            // Wait longer if the timer may belong to background work, or if a blocked thread may be waiting for a host to start.
+            var (activity, timer) = ((proxy.Traffic, proxy.Signals), FindTimer());
+            if (timer is not null
+                && !Until(
+                    () => IsDone() || activity != (proxy.Traffic, proxy.Signals),
+                    IsNewDelay(timer) && !proxy.Pool.HasThreads ? DelayIdleTime : TimerIdleTime)
+                && IsQuiet([], Pace.Careful.Quiet) && !IsDone())
             {
-                advanceTo(delay.Due);
+                advanceTo(timer.Due);
             }
         }
 
@@ -82,7 +102,8 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     }
 
     /// <summary>Determines whether an actor has finished, or is waiting for its turn, a blocking command, or a virtual delay.</summary>
-    public bool IsWaiting(Actor actor) => actor.IsFinished || proxy.CountWaiting(actor) > 0 || proxy.Clock.HasDelay(actor);
+    public bool IsWaiting(Actor actor) => actor.IsFinished || proxy.CountWaiting(actor) > 0
+        || (proxy.Clock.HasDelay(actor) && !actor.RealTimers.HasDelayWithin(hangTimeout));
 
     /// <summary>Waits until every actor is waiting, has stopped or has stalled, and no command is on its way.</summary>
     /// <param name="actors">The actors.</param>
@@ -143,7 +164,7 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     private void SettleOnce(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
     {
         bool IsBusy(Actor actor) => actor is { HasStarted: true, IsStopped: false, IsStalled: false } && !IsWaiting(actor);
-        bool HasShortDelay() => actors.Any(actor => IsBusy(actor) && actor.RealTimers.Delays.Any(delay => delay <= Pace.Fast.Stall));
+        bool HasShortDelay() => actors.Any(actor => IsBusy(actor) && actor.RealTimers.HasDelayWithin(Pace.Fast.Stall));
         for (var end = Waited + hangTimeout; ;)
         {
             var signals = proxy.Signals;
@@ -169,7 +190,7 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
             }
 
             proxy.Pump(milliseconds: 0);
-            mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled)
+            mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled || !actor.Batch.IsEmpty)
                 || (!proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1));
             foreach (var actor in actors)
             {
@@ -190,17 +211,26 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
             return IsQuiet(actors, _pace.OrSlower(Pace.Careful).Quiet);
         }
 
-        var isQuiet = _pace.Quiet == TimeSpan.Zero || IsQuiet(actors, _pace.Quiet);
-        HasSeenLateWork |= !isQuiet;
+        if (_pace.Quiet == TimeSpan.Zero)
+        {
+            return true;
+        }
+
+        // Queued work is tracked, so only work that starts after the queue is empty needs a long period of quiet.
+        var (signals, isDrained) = (proxy.Signals, IsQuiet(actors, TimeSpan.Zero));
+        var isLate = isDrained && Until(() => signals != proxy.Signals, _pace.Quiet);
+        var isQuiet = isDrained && !isLate && !actors.Any(actor => actor.IsRunning);
+        NeededPace = NeededPace.OrSlower(isLate ? Pace.Slow : isQuiet ? Pace.Fast : Pace.Careful);
         return isQuiet;
     }
 
-    /// <summary>Determines whether nothing happens while the clients read their replies and the thread pool runs its queue.</summary>
+    /// <summary>Determines whether nothing happens while the clients read their replies, and queued work and short delays end.</summary>
     private bool IsQuiet(IReadOnlyList<Actor> actors, TimeSpan time)
     {
         var signals = proxy.Signals;
-        Flush(client => client.Users.Count > 0 || client.Channels.Count > 0);
+        Flush(client => client.Users.Count > 0 || client.Channels.Count > 0 || actors.Any(actor => !actor.Batch.IsEmpty));
         Until(Task.Run(() => { }, CancellationToken.None), hangTimeout);
+        Until(() => !actors.Any(actor => !actor.IsStopped && actor.RealTimers.HasDelayWithin(Pace.Slow.Quiet)), Pace.Slowest.Quiet);
         WaitForPool();
         Flush(client => !client.Calls.IsEmpty && client.CanFlush);
         Until(() => signals != proxy.Signals, time);

@@ -10,6 +10,9 @@ internal sealed class KeyRecord(string name)
     /// <summary>Gets the IDs of the steps that used the key. A step has the same ID in each run, whatever the key is called.</summary>
     public HashSet<int> Steps { get; } = [];
 
+    /// <summary>Gets or sets a value indicating whether the key existed at any point.</summary>
+    public bool HasExisted { get; set; }
+
     /// <summary>Gets or sets a value indicating whether the key had an expiration at any point.</summary>
     public bool HadExpiration { get; set; }
 
@@ -62,7 +65,7 @@ internal sealed class ExpirationCheck(IReadOnlyCollection<KeyRecord> serial)
     private static List<KeyRecord> ListPermanent(IReadOnlyCollection<KeyRecord> run) =>
         [.. run.Where(key => key is { IsPermanent: true, IsMeantToStay: false }).OrderBy(key => key.Name, StringComparer.Ordinal)];
 
-    private static Expectation? Summarize(List<KeyRecord> keys) => keys.Count == 0 ? null
+    private static Expectation? Summarize(List<KeyRecord> keys) => !keys.Exists(key => key.HasExisted) ? null
         : keys.Exists(key => key.IsPermanent || key.IsMeantToStay) ? Expectation.Stays
         : keys.Exists(key => key.HadExpiration) ? Expectation.Expires
         : Expectation.IsDeleted;

@@ -22,7 +22,8 @@ internal sealed class NameHistory
 
         if (earlier is not null && !footprint.Used.SequenceEqual(earlier.Used))
         {
-            _changing.UnionWith(footprint.Used.Except(earlier.Used).Concat(earlier.Used.Except(footprint.Used)).Where(_lifetimes.ContainsKey));
+            _changing.UnionWith(
+                footprint.Used.Except(earlier.Used).Concat(earlier.Used.Except(footprint.Used)).Where(_lifetimes.ContainsKey));
         }
     }
 

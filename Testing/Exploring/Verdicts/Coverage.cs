@@ -11,7 +11,10 @@ internal sealed class Coverage
 
     /// <summary>The gaps that a search can pass with. All others make it inconclusive.</summary>
     private static readonly GapKind[] WarningGaps =
-        [GapKind.ExpirationOff, GapKind.LongTtl, GapKind.UnknownKey, GapKind.Polling, GapKind.SkippedPolls, GapKind.PendingTimer];
+    [
+        GapKind.ExpirationOff, GapKind.LongTtl, GapKind.UnknownKey, GapKind.Polling, GapKind.PendingTimer, GapKind.BackgroundTimer,
+        GapKind.Timeout,
+    ];
 
     private readonly Dictionary<GapKind, (SortedSet<string> Subjects, ReplayToken Example)> _gaps = [];
     private readonly SortedSet<string> _actors = new(StringComparer.Ordinal);
@@ -26,6 +29,9 @@ internal sealed class Coverage
 
     public int Runs { get; private set; }
 
+    /// <summary>Gets a value indicating whether the actors wait for each other in memory, so that no order is skipped.</summary>
+    public bool HasLock { get; private set; }
+
     public bool HasLongRun { get; private set; }
 
     /// <summary>Gets a description of the real delays that the search couldn't control, or null if there are none.</summary>
@@ -35,7 +41,8 @@ internal sealed class Coverage
     public (ExplorationOutcome Outcome, string Text)? Obstacle =>
         HasLongRun ? (ExplorationOutcome.Incomplete,
             $"A run exceeded {Race.MaxSteps} steps. Make the actors do less, or bound their loops.")
-        : (Describe(GapKind.AbandonedActor) ?? Describe(GapKind.PollingRivals)) is { } skipped ? (ExplorationOutcome.Incomplete, skipped)
+        : (Describe(GapKind.AbandonedActor) ?? Describe(GapKind.SkippedPolls) ?? Describe(GapKind.SetupTimer)
+            ?? Describe(GapKind.PollingRivals)) is { } skipped ? (ExplorationOutcome.Incomplete, skipped)
         : _thrown.FirstOrDefault(thrown => !_succeeded.Contains(thrown.Key)) is { Key: { } actor, Value: var exception }
             ? (ExplorationOutcome.Incomplete, $"Actor {actor} never succeeded. Without a fault, it threw {exception}")
         : Describe(GapKind.FixedOrder) is { } order ? (ExplorationOutcome.SharedConnection, order)
@@ -47,7 +54,7 @@ internal sealed class Coverage
     public IReadOnlyList<string> ListWarnings() =>
     [
         .. When(_unchecked > 0, $"In {_unchecked} of the runs, a fault made an actor fail, so any code after RaceAsync didn't run. "
-            + (_hasInvariants ? "The invariants were checked in every run." : "To check those runs, use run.AddInvariant or TryRaceAsync.")),
+            + (_hasInvariants ? "The invariants were still checked." : "To check those runs, use run.AddInvariant or TryRaceAsync.")),
         .. _thrown.Select(thrown => $"In a run without a fault, actor {thrown.Key} threw {thrown.Value}"),
         .. WarningGaps.Select(Describe).OfType<string>(),
         .. When(_hasAbandonedWork, "The explorer stopped waiting for some tasks on the thread pool, so it may have missed their commands."),
@@ -57,6 +64,7 @@ internal sealed class Coverage
     {
         Runs++;
         _unchecked += run.IsUnchecked ? 1 : 0;
+        HasLock |= run.Mode.Sharing.HasFlag(Sharing.Lock);
         _hasInvariants |= run.HasInvariants;
         _hasAbandonedWork |= run.HasAbandonedWork;
         if (run.Race is not { } race)
@@ -79,10 +87,12 @@ internal sealed class Coverage
         }
 
         _actors.UnionWith(race.Actors.Select(actor => actor.Name));
-        var steps = race.HasFault || _interacting.IsSupersetOf(_actors) ? [] : race.Steps.FindAll(step => step.Request is not null || step.IsAccess);
+        var steps = race.HasFault || _interacting.IsSupersetOf(_actors)
+            ? []
+            : race.Steps.FindAll(step => step.Request is not null || step.IsAccess);
         foreach (var step in steps)
         {
-            if (_actors.Count == 1 || run.Mode.Sharing.HasFlag(Sharing.Lock)
+            if (_actors.Count == 1 || HasLock
                 || steps.Exists(other => other.Choice.Actor != step.Choice.Actor && other.Footprint.Overlaps(step.Footprint)))
             {
                 _interacting.Add(Choice.GetActorName(step.Choice.Actor));
@@ -92,5 +102,6 @@ internal sealed class Coverage
 
     private static string[] When(bool condition, string text) => condition ? [text] : [];
 
-    private string? Describe(GapKind kind) => _gaps.TryGetValue(kind, out var gap) ? GapText.Describe(kind, gap.Subjects, gap.Example) : null;
+    private string? Describe(GapKind kind) =>
+        _gaps.TryGetValue(kind, out var gap) ? GapText.Describe(kind, gap.Subjects, gap.Example) : null;
 }

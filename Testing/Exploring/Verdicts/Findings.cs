@@ -18,7 +18,7 @@ internal sealed record Findings(Coverage Coverage)
     public bool IsComplete { get; init; }
 
     /// <summary>Adds the failure and the divergence of an earlier attempt. Only a complete, repeatable search dismisses them.</summary>
-    public Findings KeepDoubtsOf(Findings? earlier) => earlier is null || (IsComplete && Divergence is null)
+    public Findings MergeUnconfirmed(Findings? earlier) => earlier is null || (IsComplete && Divergence is null)
         ? this
         : this with { Failed = Failed ?? earlier.Failed, Divergence = Divergence ?? earlier.Divergence };
 }

@@ -24,7 +24,13 @@ internal static class GapText
         GapKind.DelayedWork => $"{ListActors(subjects)} started background work that continued after the race, following a real delay. "
             + UseClock,
         GapKind.PollingRivals =>
-            $"Several actors repeated a command more than {PollingDetector.MaxAttempts} times, so some orders were skipped.",
+            $"Several actors repeated a command more than {PollingDetector.MaxAttempts} times, so some orders were skipped. "
+            + "Lower their number of attempts, or let only one of them poll.",
+        GapKind.SetupTimer => $"{ListActors(subjects)} waited for a timer that was created outside the actors, so some orders were "
+            + "skipped. Create the timer inside an actor.",
+        GapKind.BackgroundTimer => "A timer that was created outside the actors wasn't raced. To race its work, create it inside an actor.",
+        GapKind.Timeout => $"{ListActors(subjects)} had a timeout, which never elapses during a command. To check what follows such a "
+            + "timeout, handle RedisConnectionException in the same way.",
         GapKind.FixedOrder => $"{ListActors(subjects)} sent commands that couldn't be reordered on a shared connection, as in the run "
             + $"{example}. Call ConnectAsync or CreateConnectionString once for each actor.",
         GapKind.ExpirationOff => $"{ListKeys(subjects)} could expire during the race. To try that, add ExplorerFaults.Expiration to "
@@ -33,9 +39,11 @@ internal static class GapText
             + "To try the expiration, increase MaxPause to at least that TTL.",
         GapKind.UnknownKey => $"{ListKeys(subjects)} appeared without an expiration only in runs such as {example}. "
             + "If that's wrong, check the TTL with run.AddInvariant.",
-        GapKind.Polling => $"{ListActors(subjects)} polled. After {PollingDetector.MaxAttempts} identical attempts, other actors went first.",
-        GapKind.SkippedPolls => $"{ListActors(subjects)} kept polling, so the clock jumped to the end of the wait. To explore code that "
-            + "gives up earlier, shorten its limit.",
+        GapKind.Polling =>
+            $"{ListActors(subjects)} polled. After {PollingDetector.MaxAttempts} identical attempts, other actors went first.",
+        GapKind.SkippedPolls => $"{ListActors(subjects)} kept polling, as in the run {example}, so the explorer skipped to the end of "
+            + $"the wait. Code that gives up in between wasn't explored. {UseClock} "
+            + "Otherwise, use a TTL below ExplorerOptions.HangTimeout.",
         GapKind.PendingTimer => $"{ListActors(subjects)} started a timer that may fire after the race. That work wasn't explored. "
             + "To include it, await it in the actor.",
         _ => throw new UnreachableException(),

@@ -6,23 +6,36 @@ namespace RedisTopologies.Testing.Exploring.Verdicts;
 /// <summary>Shows text from a test that passes.</summary>
 internal static class TestOutput
 {
-    private const string VSTestLogger =
-        "Microsoft.VisualStudio.TestPlatform.Common.Logging.TestSessionMessageLogger, Microsoft.VisualStudio.TestPlatform.Common";
+    /// <summary>The file that the package's MSBuild targets create before <c>dotnet test</c> runs the tests, and print afterward.</summary>
+    private static readonly string LogPath = Path.Combine(AppContext.BaseDirectory, "redis-explorer.log");
 
-    /// <summary>Writes a warning of the test run under VSTest, which hides console output. Elsewhere, writes to standard error.</summary>
+    private static readonly Lock Gate = new();
+
+    /// <summary>Writes text to standard error, and to the log for <c>dotnet test</c>, which hides that stream outside a terminal.</summary>
     public static void Write(string text)
     {
-        var logger = Assembly.GetEntryAssembly()?.GetName().Name?.StartsWith("testhost", StringComparison.Ordinal) == true
-            ? Type.GetType(VSTestLogger)?.GetProperty("Instance", BindingFlags.Static | BindingFlags.Public)?.GetValue(obj: null)
-            : null;
-        if (logger?.GetType().GetMethod("SendMessage") is { } send && send.GetParameters() is [{ ParameterType.IsEnum: true } level, _]
-            && Enum.TryParse(level.ParameterType, "Warning", out var warning))
-        {
-            send.Invoke(logger, [warning, text]);
-        }
-        else
+        lock (Gate)
         {
             Console.Error.WriteLine(text);
+
+            // MSTest captures the console, and shows the output of failed tests only.
+            if (AppDomain.CurrentDomain.GetAssemblies().Any(one => one.FullName!.Contains("MSTest", StringComparison.Ordinal)))
+            {
+                using var uncaptured = new StreamWriter(Console.OpenStandardError());
+                uncaptured.WriteLine(text);
+            }
+
+            try
+            {
+                if (File.Exists(LogPath))
+                {
+                    File.AppendAllLines(LogPath, [text]);
+                }
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // A locked or read-only log must not fail the test.
+            }
         }
     }
 

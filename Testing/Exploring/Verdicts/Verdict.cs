@@ -20,7 +20,8 @@ internal static class Verdict
             findings.Coverage,
             ExplorationOutcome.Incomplete,
             "No run failed, but the search stopped before it was complete. Make the actors do less, select fewer faults, or increase "
-            + (findings.Coverage.Runs >= options.MaxRuns ? "ExplorerOptions.MaxRuns." : $"ExplorerOptions.MaxDuration. {GapText.UseClock}")),
+            + (findings.Coverage.Runs >= options.MaxRuns ? "ExplorerOptions.MaxRuns." : $"ExplorerOptions.MaxDuration. {GapText.UseClock}")
+            + (findings.Coverage.HasLock ? " The actors wait for each other in memory, so even unrelated steps are reordered." : null)),
         _ => Report(findings.Coverage, ExplorationOutcome.Passed, text: null),
     };
 
@@ -31,7 +32,8 @@ internal static class Verdict
         return divergence is not null && run.Race is not null
                 ? Report(coverage, ExplorationOutcome.NotDeterministic, $"The token doesn't match the scenario. {divergence} {advice}")
             : run.Failure is not null ? Fail(coverage, run, isRepeatable: true)
-            : Report(coverage, ExplorationOutcome.Incomplete, $"The replayed run passed. {advice}\n\n{Trace.Write(run.Race!, run.Results)}");
+            : Report(
+                coverage, ExplorationOutcome.Incomplete, $"The replayed run passed. {advice}\n\n{Trace.Write(run.Race!, run.Results)}");
     }
 
     private static ExplorationResult Report(Coverage coverage, ExplorationOutcome outcome, string? text)

@@ -40,8 +40,16 @@ public class Tests
 {
     [Fact] public async Task Server() { $server }
     [Fact] public async Task Group() { $group }
+
+    [Fact]
+    public Task Explorer() => RedisExplorer.ExploreAsync(async run =>
+    {
+        var db = (await run.ConnectAsync()).GetDatabase();
+        await run.RaceAsync(() => db.StringIncrementAsync("n"));
+    });
 }
 CODE
-dotnet test --configuration Release --nologo --verbosity quiet --logger 'console;verbosity=minimal' || fail 'In-process servers: a test failed.'
+dotnet test --configuration Release --nologo | tee test.log || fail 'In-process servers: a test failed.'
+[[ $2 != *PackageReference* ]] || grep -q 'Tests.Explorer: .* check everything' test.log || fail "In-process servers: the explorer's warning isn't shown."
 ! grep -E '"(AWSSDK|Azure\.Storage)' obj/project.assets.json || fail 'In-process servers: the test kit must not depend on the cloud storage SDKs.'
 printf 'In-process servers: passed\n'
