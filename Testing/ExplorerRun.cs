@@ -21,11 +21,11 @@ public sealed class ExplorerRun
     /// <summary>Connects a new StackExchange.Redis client, which is closed when the run ends.</summary>
     /// <remarks>A client represents one instance of an app. Actors can share it, and then crash together.</remarks>
     public async Task<IConnectionMultiplexer> ConnectAsync() =>
-        await ConnectionMultiplexer.ConnectAsync(CreateConnectionString()).ConfigureAwait(false);
+        await ConnectionMultiplexer.ConnectAsync($"{_run.CreateClient().Endpoint}").ConfigureAwait(false);
 
     /// <summary>Creates a connection string for a library that creates its own client. Actors can share that client.</summary>
     /// <remarks>StackExchange.Redis clients that use the string are closed when the run ends.</remarks>
-    public string CreateConnectionString() => $"{_run.CreateClient().Endpoint}";
+    public string CreateConnectionString() => $"{_run.CreateClient(isLazy: true).Endpoint}";
 
     /// <summary>Creates the options for a RedisLib connection. Dispose the connection, for example with <see cref="Own"/>.</summary>
     public RedisOptions CreateOptions() => _run.CreateClient().Options;

@@ -51,6 +51,7 @@ internal sealed class SerialRuns
         {
             run.Failure = _expirations.FindProblem(race.Keys) is { } text ? new(text) : null;
             run.Gaps.UnionWith(_expirations.ListUnknown(race.Keys).Select(key => new Gap(GapKind.UnknownKey, key.Name)));
+            run.Gaps.UnionWith(ExpirationCheck.ListOverwritten(race.Keys).Select(key => new Gap(GapKind.RemovedTtl, key.Name)));
         }
 
         return run;

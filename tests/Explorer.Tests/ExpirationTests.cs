@@ -56,6 +56,19 @@ public sealed class ExpirationTests
         Assert.Contains(expires ? "was left without an expiration" : "'conflict:*' appeared without an expiration", $"{result}");
     }
 
+    [Fact]
+    public async Task A_pass_names_a_key_whose_expiration_is_always_overwritten()
+    {
+        var result = await Explore.PassesAsync(async run =>
+        {
+            var db = await run.OpenAsync();
+            await db.StringSetAsync("session", 1, Minute);
+            await run.RaceAsync(() => db.StringSetAsync("session", 2));
+        });
+
+        Assert.Contains("'session' had an expiration and lost it", $"{result}");
+    }
+
     [Theory]
     [InlineData(1, ExplorerFaults.None, "add ExplorerFaults.Expiration")]
     [InlineData(5, ExplorerFaults.Expiration, "increase MaxPause")]

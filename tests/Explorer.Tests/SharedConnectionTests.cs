@@ -7,6 +7,8 @@ namespace Explorer.Tests;
 [Trait("Duration", "Long")]
 public sealed class SharedConnectionTests
 {
+    private static readonly string[] RepeatedStyles = ["await", "synchronous", "pipeline", "batch"];
+
     [Theory]
     [InlineData("await")]
     [InlineData("synchronous")]
@@ -169,6 +171,25 @@ public sealed class SharedConnectionTests
             Assert.NotEqual("abab", $"{await db.StringGetAsync("order")}");
         },
         new() { Replay = "A.B.A.B" });
+
+    [Fact]
+    [Trait("Tier", "Nightly")]
+    public Task A_hundred_searches_that_run_alongside_others_have_identical_results() => Task.WhenAll(
+        RepeatedStyles.Select(async style =>
+        {
+            HashSet<string> results = new(StringComparer.Ordinal);
+            for (var i = 0; i < 100; i++)
+            {
+                var result = await Explore.PassesAsync(async run =>
+                {
+                    var db = await run.OpenAsync();
+                    await run.RaceAsync(() => AppendTwiceAsync(db, "a", style), () => db.StringAppendAsync("order", "b"));
+                });
+                results.Add($"{result}");
+            }
+
+            Assert.Single(results);
+        }));
 
     private static async Task AppendTwiceAsync(IDatabase db, string value, string style)
     {

@@ -146,6 +146,25 @@ public sealed class CacheRaceTests
             Assert.Equal("new", await ReadAsync(await CreateAsync()));
         });
 
+    /// <summary>The constructor of HybridCache connects and reads a key in the background.</summary>
+    [Fact]
+    public Task HybridCache_prevents_a_stampede_only_within_one_instance() => Explore.BugAndFixAsync(
+        async (run, isOneInstance) =>
+        {
+            HybridCache Create()
+            {
+                var (services, connectionString) = (new ServiceCollection(), run.CreateConnectionString());
+                services.AddStackExchangeRedisCache(options => options.Configuration = connectionString).AddHybridCache();
+                return run.Own(services.BuildServiceProvider()).GetRequiredService<HybridCache>();
+            }
+
+            var (a, b, loads) = (Create(), Create(), 0);
+            async Task ReadAsync(HybridCache cache) => await cache.GetOrCreateAsync("price", _ => ValueTask.FromResult(++loads));
+            await run.RaceAsync(() => ReadAsync(a), () => ReadAsync(isOneInstance ? a : b));
+            Assert.Equal(1, loads);
+        },
+        Explore.NoFaults);
+
     private static async Task AssertFailsAsync(ExplorerFaults faults, string[] terms, Func<ExplorerRun, Task> scenario)
     {
         var failure = await Assert.ThrowsAsync<ExplorationException>(() => RedisExplorer.ExploreAsync(scenario, new() { Faults = faults }));

@@ -103,6 +103,13 @@ internal sealed class Actor(int index, Func<Task>? body, Proxy proxy)
     /// </summary>
     public bool HasReturnedTask => _hasReturnedTask || IsHandler;
 
+    /// <summary>Removes the current execution context from its actor, until <see cref="Enter"/> is called.</summary>
+    public static void Exit()
+    {
+        Ambient.Value = null;
+        PoolWork.Exit();
+    }
+
     public void Start()
     {
         HasStarted = Started[this] = true;

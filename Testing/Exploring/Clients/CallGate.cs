@@ -23,10 +23,8 @@ internal sealed class CallGate
     public void Close() => _isClosed = true;
 
     /// <summary>Blocks the calling actor's thread while the gate is closed.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="wake">Tells the scheduler that the call is waiting.</param>
     /// <exception cref="ObjectDisposedException">The actor crashed, and the run has ended.</exception>
-    public void Pass(GatedCall call, Action wake)
+    public void Pass(GatedCall call)
     {
         lock (_lock)
         {
@@ -38,9 +36,14 @@ internal sealed class CallGate
             _calls = [.. _calls, call];
         }
 
-        call.Call.Actor!.CountCalls(-1);
-        wake();
-        ObjectDisposedException.ThrowIf(!call.Turn.Task.GetAwaiter().GetResult(), typeof(ExplorerRun));
+        // Leave the actor's context, because the scheduler isn't notified when a thread blocks.
+        var actor = call.Call.Actor!;
+        Actor.Exit();
+        actor.CountCalls(-1);
+        actor.Proxy.Wake();
+        var maySend = call.Turn.Task.GetAwaiter().GetResult();
+        actor.Enter();
+        ObjectDisposedException.ThrowIf(!maySend, typeof(ExplorerRun));
     }
 
     /// <summary>Unblocks a call. Its actor counts as running immediately, although the thread takes time to wake up.</summary>

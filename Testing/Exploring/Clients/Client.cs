@@ -90,7 +90,16 @@ internal sealed class Client : IDisposable
     /// </summary>
     public bool IsReconnecting { get => _isReconnecting; set => _isReconnecting = value; }
 
+    /// <summary>Gets the number of commands that have arrived, and have no reply yet.</summary>
+    public int Unanswered => Connections.Sum(connection => connection.Held.Count + (connection.IsBlocked ? 1 : 0));
+
     public bool CanFlush => !_multiplexers.IsEmpty;
+
+    /// <summary>Gets or sets a value indicating whether a library creates the multiplexer, which it can do at any time.</summary>
+    public bool IsLazy { get; set; }
+
+    /// <summary>Gets a value indicating whether a library has opened a connection, but its multiplexer isn't ready yet.</summary>
+    public bool IsConnecting => IsLazy && !CanFlush && LastCall is null && Connections.Count > 0;
 
     public bool IsConnected => _multiplexers.All(multiplexer => multiplexer.IsConnected);
 
@@ -184,7 +193,7 @@ internal sealed class Client : IDisposable
         _onCall(this, call.Actor);
         if (call.Actor is not null && _proxy.Gate.IsClosed)
         {
-            _proxy.Gate.Pass(new(this, call), _proxy.Wake);
+            _proxy.Gate.Pass(new(this, call));
         }
 
         // StackExchange.Redis can deadlock until its timeout if it sends a conditional transaction just as it reconnects.

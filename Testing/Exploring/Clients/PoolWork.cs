@@ -12,6 +12,9 @@ internal sealed class PoolWork : IDisposable
     /// <summary>The number of calls to <see cref="Abandon"/> after which tracking stops.</summary>
     private const int MaxAbandonments = 3;
 
+    /// <summary>The name of the thread pool on which StackExchange.Redis 2 reads replies.</summary>
+    private const string ClientPool = "DefaultSocketManager";
+
     private static readonly AsyncLocal<PoolWork?> Ambient = new(OnContextChanged);
 
     /// <summary>Maps the ID of each work item that hasn't started to its exploration, and to the actor that queued it.</summary>
@@ -32,7 +35,7 @@ internal sealed class PoolWork : IDisposable
     public static Actor? QueuedBy => _queuedBy;
 
     /// <summary>Gets a value indicating whether a work item is running or blocked.</summary>
-    public bool HasThreads => !_threads.IsEmpty;
+    public bool HasThreads => _threads.Any(thread => thread.Key.IsThreadPoolThread);
 
     /// <summary>Gets a value indicating whether any work items have been abandoned.</summary>
     public bool HasAbandonedWork => _abandonments > 0;
@@ -72,6 +75,8 @@ internal sealed class PoolWork : IDisposable
         _queuedBy = owner.Actor;
     }
 
+    public static void Exit() => Ambient.Value = null;
+
     /// <summary>Tracks the work that is queued from the current execution context, directly or by other work items.</summary>
     public void Enter() => Ambient.Value = this;
 
@@ -96,7 +101,8 @@ internal sealed class PoolWork : IDisposable
 
     private static void OnContextChanged(AsyncLocalValueChangedArgs<PoolWork?> change)
     {
-        if (Thread.CurrentThread is { IsThreadPoolThread: true } thread)
+        var thread = Thread.CurrentThread;
+        if (thread.IsThreadPoolThread || thread.Name?.StartsWith(ClientPool, StringComparison.Ordinal) == true)
         {
             // Use GetOrAdd, which doesn't lock for an existing key. A thread that waits for a lock would appear to be idle.
             change.CurrentValue?._threads.GetOrAdd(thread, value: true);

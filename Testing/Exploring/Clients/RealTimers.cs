@@ -28,6 +28,9 @@ internal sealed class RealTimers
         Internal,
     }
 
+    /// <summary>Gets a value indicating whether any delay has elapsed.</summary>
+    public bool HasWaited { get; private set; }
+
     /// <summary>Gets the number of timeouts that have elapsed.</summary>
     public int Timeouts => Volatile.Read(ref _timeouts);
 
@@ -62,6 +65,7 @@ internal sealed class RealTimers
         {
             pool.Enter();
             _hasFired |= timer.Start <= Volatile.Read(ref _markedAt);
+            HasWaited |= timer.Kind == Kind.Delay;
             Interlocked.Add(ref _timeouts, timer.Kind == Kind.Timeout ? 1 : 0);
             _timers.TryRemove(id, out _);
         }

@@ -30,6 +30,9 @@ internal enum GapKind
     /// <summary>A key without an expiration had no counterpart in the serial runs.</summary>
     UnknownKey,
 
+    /// <summary>A key lost its expiration, which may be intended.</summary>
+    RemovedTtl,
+
     /// <summary>A polling actor had to wait for the others.</summary>
     Polling,
 

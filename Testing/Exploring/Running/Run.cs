@@ -68,9 +68,9 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
 
     private TimeSpan ScenarioTimeout => context.Options.HangTimeout > MinScenarioTimeout ? context.Options.HangTimeout : MinScenarioTimeout;
 
-    public Client CreateClient()
+    public Client CreateClient(bool isLazy = false)
     {
-        var client = new Client(_proxy, OnCall);
+        var client = new Client(_proxy, OnCall) { IsLazy = isLazy };
         _proxy.Add(client);
         return client;
     }
@@ -177,7 +177,7 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
 
     private Race RunRace(Actor[] actors, ISchedule schedule, int maxFaults)
     {
-        _waiter.Flush(client => !client.Calls.IsEmpty);
+        _waiter.FinishSetup();
         context.Server.CompleteRewind();
         _proxy.RegisterProfilers();
         if (Mode.Sharing.HasFlag(Sharing.Connection))

@@ -37,7 +37,7 @@ internal sealed class SharedConnections(IReadOnlyList<Actor> actors, RunContext 
         }
     }
 
-    /// <summary>Frees the connections after a step. Returns true if one stays occupied, for example by a transaction.</summary>
+    /// <summary>Frees the connections after a step. Returns true if one still has commands, such as those of a transaction.</summary>
     public bool Free()
     {
         // A crash stops the whole process, including the actors that hadn't used its client yet.
@@ -50,7 +50,7 @@ internal sealed class SharedConnections(IReadOnlyList<Actor> actors, RunContext 
         context.AddGaps(GapKind.FixedOrder, ListOccupied()
             .Where(connection => connection is { Watched.Count: 0, IsBlocked: false } && BlocksOthers(connection))
             .Select(connection => connection.Occupant!.Actor).OfType<Actor>());
-        return ListOccupied().Length > 0;
+        return ListOccupied().Length > 0 || _proxy.Connections.Any(connection => connection.Parked.Any());
     }
 
     private GatedCall? FindCall(Actor actor) => _proxy.Gate.Calls.FirstOrDefault(call => call.Call.Actor == actor);

@@ -51,7 +51,7 @@ internal sealed class Stepper(RunContext context, Action<long, Footprint> pauseU
         {
             Request = request,
             Keys = [.. request.GetKeys(connection.Database)],
-            IsPipelined = connection.Count(actor) > 1,
+            IsPipelined = connection.Count(actor) > 1 || _proxy.Gate.Calls.Any(call => call.Call.Actor == actor),
         };
         step = step with { Detail = ChangeData(connection, choice, step.Footprint) };
         foreach (var key in step.Keys.Where(key => _server.GetExpiration(key) > 0))
@@ -180,8 +180,9 @@ internal sealed class Stepper(RunContext context, Action<long, Footprint> pauseU
         else if (fault is ExplorerFaults.DropRequest or ExplorerFaults.DropReply)
         {
             // The reset also fails the commands that other actors have sent on the connection.
-            connection.Client.Users.Where(user => connection.Count(user) > 0).ToList().ForEach(user => user.Faults |= fault);
-            footprint.IsGlobal |= connection.Client.Users.Count > 1 || connection.Client.Channels.Count > 0;
+            var senders = connection.Client.Users.Where(user => connection.Count(user) > 0).ToList();
+            senders.ForEach(user => user.Faults |= fault);
+            footprint.IsGlobal |= senders.Count > 1 || connection.Client.Channels.Count > 0;
             connection.Client.IsReconnecting = true;
             _proxy.Close(connection);
         }

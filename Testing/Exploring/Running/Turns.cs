@@ -80,7 +80,8 @@ internal sealed class Turns
         }
 
         NeededPace = actor.IsFinished ? NeededPace.OrSlower(Pace.Careful) : NeededPace;
-        var isConcurrent = actor.IsFinished || _proxy.CountWaiting(actor) > 1 || (HasRequest(actor) && _proxy.Clock.HasDelay(actor));
+        var isConcurrent = actor.IsFinished || _proxy.CountWaiting(actor) > 1 || (HasRequest(actor) && _proxy.Clock.HasDelay(actor))
+            || _proxy.FindConnection(actor) is { Client.Calls.IsEmpty: false };
         var step = Perform(actor, choice, isGated, undoNumber);
         _proxy.ServeUnheld();
 
@@ -149,7 +150,9 @@ internal sealed class Turns
     {
         _proxy.Listen(client, isListening: false);
         actor.IsWatched = true;
-        _waiter.Until(() => (actor.IsFinished || signals != _proxy.Signals) && !actor.IsExecuting, ReconnectDelay);
+        bool HasSeenReset() => actor.IsFinished || signals != _proxy.Signals
+            || (IsGated(actor) && !client.IsConnected && _proxy.Pool.IsIdle);
+        _waiter.Until(() => HasSeenReset() && !actor.IsExecuting, ReconnectDelay);
         actor.IsWatched = false;
 
         // Skip the reconnection if no actor needs it. The client is served again if the scenario uses it.

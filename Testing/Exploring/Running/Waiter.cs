@@ -10,14 +10,14 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// </remarks>
 internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, CancellationToken cancellationToken)
 {
+    /// <summary>The number of times that the race waits for further background commands of the setup, which may never end.</summary>
+    private const int MaxSetupRounds = 10;
+
     /// <summary>
     /// The maximum time that one poll counts toward a timeout. This prevents timeouts while a debugger is paused or the machine is busy.
     /// </summary>
     /// <remarks>It must exceed an idle poll, which lasts until the next timer tick. On Windows, that takes up to 16 ms.</remarks>
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(OperatingSystem.IsWindows() ? 20 : 10);
-
-    /// <summary>The time for which a wait polls without blocking. Most replies are handled faster than a thread can wake up.</summary>
-    private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The time to wait for the exploration's work items before they're abandoned.</summary>
     private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(1);
@@ -31,7 +31,10 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     private Pace _pace = mode.Pace;
 
     /// <summary>Gets the time after which an idle actor stalls.</summary>
-    public TimeSpan Stall => mode.GetStall(hangTimeout);
+    /// <remarks>Actors that share an ungated connection wait for each other. Only a replay uses the result of such a run.</remarks>
+    public TimeSpan Stall => (HasUngatedSharing && _pace != Pace.Slowest ? mode with { HasWaits = true } : mode).GetStall(hangTimeout);
+
+    private bool HasUngatedSharing => !proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1);
 
     /// <summary>Gets the pace that's needed for the background work of steps that weren't expected to start any.</summary>
     public Pace NeededPace { get; private set; } = Pace.Fast;
@@ -50,7 +53,7 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     /// <summary>Serves the clients until a condition is true. Returns false if the timeout elapses first.</summary>
     public bool Until(Func<bool> condition, TimeSpan timeout)
     {
-        for (var (end, spinEnd) = (Waited + timeout, Waited + SpinTime); !condition();)
+        for (var end = Waited + timeout; !condition();)
         {
             if (Waited >= end)
             {
@@ -59,9 +62,7 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
 
             cancellationToken.ThrowIfCancellationRequested();
             var start = TimeProvider.System.GetTimestamp();
-            var isSpinning = Waited < spinEnd;
-            _ = isSpinning && Thread.Yield();
-            proxy.Pump(isSpinning ? 0 : 1);
+            proxy.Pump(milliseconds: 1);
             Waited += TimeProvider.System.GetElapsedTime(start) is var slice && slice < MaxSlice ? slice : MaxSlice;
         }
 
@@ -121,6 +122,21 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
         proxy.RegisterProfilers();
     }
 
+    /// <summary>Waits for the commands that the setup has started in the background, as the constructor of HybridCache does.</summary>
+    public void FinishSetup()
+    {
+        for (var (round, signals) = (0, -1); round < MaxSetupRounds && signals != proxy.Signals; round++)
+        {
+            signals = proxy.Signals;
+            WaitForConnections();
+            Flush(client => !client.Calls.IsEmpty || client.IsLazy);
+            if (proxy.Clients.Exists(client => client.IsLazy))
+            {
+                WaitForPool();
+            }
+        }
+    }
+
     /// <summary>Waits until the selected clients have sent everything. Returns false if one of them can't be flushed.</summary>
     public bool Flush(Func<Client, bool> selector)
     {
@@ -161,6 +177,26 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
         proxy.Pool.OnReturned = null;
     }
 
+    /// <summary>Waits for the libraries that are connecting in the background.</summary>
+    private void WaitForConnections()
+    {
+        proxy.Pump(milliseconds: 0);
+        if (proxy.Clients.Exists(client => client is { IsLazy: true, CanFlush: false, LastCall: null }))
+        {
+            WaitForPool();
+            proxy.Pump(milliseconds: 0);
+            Until(() => !proxy.Clients.Exists(client => client.IsConnecting), _pace.Stall);
+
+            // Don't wait again for a client that isn't StackExchange.Redis, or that has its own defaults.
+            proxy.Clients.ForEach(client => client.IsLazy &= !client.IsConnecting);
+        }
+
+        if (proxy.Clients.Exists(client => client is { IsLazy: true, LastCall: null }))
+        {
+            WaitForPool();
+        }
+    }
+
     private void SettleOnce(IReadOnlyList<Actor> actors, bool mayHaveBackgroundWork)
     {
         bool IsBusy(Actor actor) => actor is { HasStarted: true, IsStopped: false, IsStalled: false } && !IsWaiting(actor);
@@ -189,9 +225,9 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
                 WaitForPool();
             }
 
-            proxy.Pump(milliseconds: 0);
+            WaitForConnections();
             mayHaveBackgroundWork |= !Flush(client => !client.Calls.IsEmpty) || actors.Any(actor => actor.IsStalled || !actor.Batch.IsEmpty)
-                || (!proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1));
+                || HasUngatedSharing;
             foreach (var actor in actors)
             {
                 actor.IsStalled &= !IsWaiting(actor);
@@ -229,6 +265,14 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     {
         var signals = proxy.Signals;
         Flush(client => client.Users.Count > 0 || client.Channels.Count > 0 || actors.Any(actor => !actor.Batch.IsEmpty));
+
+        // A client with a held command can't be flushed, but its queue shows when it has read the earlier replies.
+        foreach (var client in proxy.Clients.FindAll(client => client is { IsWaiting: true, IsStopped: false }))
+        {
+            var queues = client.FindReplyQueues();
+            Until(() => queues.Sum(queue => queue.Count) <= client.Unanswered, _pace.Stall);
+        }
+
         Until(Task.Run(() => { }, CancellationToken.None), hangTimeout);
         Until(() => !actors.Any(actor => !actor.IsStopped && actor.RealTimers.HasDelayWithin(Pace.Slow.Quiet)), Pace.Slowest.Quiet);
         WaitForPool();

@@ -24,7 +24,7 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
 
     public bool IsFault => Fault != ExplorerFaults.None;
 
-    public string FaultName => IsFault ? FaultNames.GetValueOrDefault(Fault, "fault") : string.Empty;
+    public string FaultName => IsFault ? FaultNames.GetValueOrDefault(Fault, "any-fault") : string.Empty;
 
     public static string GetActorName(int actor) =>
         actor < MaxActors ? $"{(char)('A' + actor)}" : string.Create(CultureInfo.InvariantCulture, $"M{actor - MaxActors + 1}");

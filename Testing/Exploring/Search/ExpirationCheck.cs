@@ -52,7 +52,8 @@ internal sealed class ExpirationCheck(IReadOnlyCollection<KeyRecord> serial)
         var left = ListPermanent(run);
         return left.Find(key => GetExpectation(key, run) == Expectation.Expires) is { } lost
                 ? $"The key '{Show(lost)}' was left without an expiration. It has one unless a fault or another actor interferes. "
-                    + "Set a key and its expiration in one command, transaction, or script."
+                    + "Set a key and its expiration in one command, transaction, or script. If a library is the cause and you accept "
+                    + "that, set ExplorerOptions.CheckExpirations to false."
             : left.Find(key => key.IsAwaited && GetExpectation(key, run) != Expectation.Stays) is { } stuck
                 ? $"An actor keeps waiting for the key '{Show(stuck)}', which was left behind and never expires. Give it an expiration."
             : null;
@@ -61,6 +62,10 @@ internal sealed class ExpirationCheck(IReadOnlyCollection<KeyRecord> serial)
     /// <summary>Returns the keys without an expiration that have no counterpart in the serial runs.</summary>
     public IEnumerable<KeyRecord> ListUnknown(IReadOnlyCollection<KeyRecord> run) =>
         ListPermanent(run).Where(key => GetExpectation(key, run) == Expectation.Unknown);
+
+    /// <summary>Returns the keys that had an expiration in a run and then lost it, other than through <c>PERSIST</c>.</summary>
+    public static IEnumerable<KeyRecord> ListOverwritten(IReadOnlyCollection<KeyRecord> run) =>
+        ListPermanent(run).Where(key => key.HadExpiration);
 
     private static List<KeyRecord> ListPermanent(IReadOnlyCollection<KeyRecord> run) =>
         [.. run.Where(key => key is { IsPermanent: true, IsMeantToStay: false }).OrderBy(key => key.Name, StringComparer.Ordinal)];

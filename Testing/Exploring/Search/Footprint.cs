@@ -17,7 +17,7 @@ internal sealed record Footprint(string Name)
     /// <summary>Gets or sets a value indicating whether the step delivered a message, or the reply to a blocking command.</summary>
     public bool HasDelivery { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether other actors can't use a shared connection after the step.</summary>
+    /// <summary>Gets or sets a value indicating whether commands remain on a shared connection after the step.</summary>
     public bool OccupiesConnection { get; set; }
 
     /// <summary>Gets or sets a value indicating whether the step read the time, or used a key that has an expiration.</summary>

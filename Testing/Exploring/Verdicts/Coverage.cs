@@ -12,8 +12,8 @@ internal sealed class Coverage
     /// <summary>The gaps that a search can pass with. All others make it inconclusive.</summary>
     private static readonly GapKind[] WarningGaps =
     [
-        GapKind.ExpirationOff, GapKind.LongTtl, GapKind.UnknownKey, GapKind.Polling, GapKind.PendingTimer, GapKind.BackgroundTimer,
-        GapKind.Timeout,
+        GapKind.RemovedTtl, GapKind.ExpirationOff, GapKind.LongTtl, GapKind.UnknownKey, GapKind.Polling, GapKind.PendingTimer,
+        GapKind.BackgroundTimer, GapKind.Timeout,
     ];
 
     private readonly Dictionary<GapKind, (SortedSet<string> Subjects, ReplayToken Example)> _gaps = [];
@@ -31,6 +31,8 @@ internal sealed class Coverage
 
     /// <summary>Gets a value indicating whether the actors wait for each other in memory, so that no order is skipped.</summary>
     public bool HasLock { get; private set; }
+
+    public bool HasRealDelays { get; private set; }
 
     public bool HasLongRun { get; private set; }
 
@@ -53,7 +55,7 @@ internal sealed class Coverage
 
     public IReadOnlyList<string> ListWarnings() =>
     [
-        .. When(_unchecked > 0, $"In {_unchecked} of the runs, a fault made an actor fail, so any code after RaceAsync didn't run. "
+        .. When(_unchecked > 0, $"In {_unchecked:N0} of the runs, a fault made an actor fail, so any code after RaceAsync didn't run. "
             + (_hasInvariants ? "The invariants were still checked." : "To check those runs, use run.AddInvariant or TryRaceAsync.")),
         .. _thrown.Select(thrown => $"In a run without a fault, actor {thrown.Key} threw {thrown.Value}"),
         .. WarningGaps.Select(Describe).OfType<string>(),
@@ -72,6 +74,7 @@ internal sealed class Coverage
             return;
         }
 
+        HasRealDelays |= run.Mode.HasDelays || race.Actors.Any(actor => actor.RealTimers.HasWaited);
         HasLongRun |= race.IsTooLong;
         foreach (var (kind, subject) in run.Gaps)
         {

@@ -29,14 +29,16 @@ internal static class GapText
         GapKind.SetupTimer => $"{ListActors(subjects)} waited for a timer that was created outside the actors, so some orders were "
             + "skipped. Create the timer inside an actor.",
         GapKind.BackgroundTimer => "A timer that was created outside the actors wasn't raced. To race its work, create it inside an actor.",
-        GapKind.Timeout => $"{ListActors(subjects)} had a timeout, which never elapses during a command. To check what follows such a "
-            + "timeout, handle RedisConnectionException in the same way.",
+        GapKind.Timeout => $"{ListActors(subjects)} had a timeout, which never elapses during a command. A lost request or reply has "
+            + "the same effect on Redis, so this matters only if the code handles timeouts and connection errors differently.",
         GapKind.FixedOrder => $"{ListActors(subjects)} sent commands that couldn't be reordered on a shared connection, as in the run "
             + $"{example}. Call ConnectAsync or CreateConnectionString once for each actor.",
         GapKind.ExpirationOff => $"{ListKeys(subjects)} could expire during the race. To try that, add ExplorerFaults.Expiration to "
             + "ExplorerOptions.Faults.",
-        GapKind.LongTtl => $"{ListKeys(subjects)} had a TTL above ExplorerOptions.MaxPause, which ExplorerFaults.Expiration skips. "
-            + "To try the expiration, increase MaxPause to at least that TTL.",
+        GapKind.LongTtl => $"{ListKeys(subjects)} had a TTL above ExplorerOptions.MaxPause. For ExplorerFaults.Expiration to apply, "
+            + "increase MaxPause to at least that TTL.",
+        GapKind.RemovedTtl => $"{ListKeys(subjects)} had an expiration and lost it, as in the run {example}. A plain SET removes the TTL. "
+            + "If that isn't intended, use KEEPTTL, and check the TTL with run.AddInvariant.",
         GapKind.UnknownKey => $"{ListKeys(subjects)} appeared without an expiration only in runs such as {example}. "
             + "If that's wrong, check the TTL with run.AddInvariant.",
         GapKind.Polling =>

@@ -13,14 +13,16 @@ internal static class Verdict
             findings.Coverage,
             ExplorationOutcome.NotDeterministic,
             $"The scenario isn't deterministic. {divergence} Check it for random numbers, background work, concurrent commands in one "
-            + "actor, and state that survives from one run to the next."
+            + "actor, and state that survives from one run to the next. If a library initializes in the background, use it once "
+            + "before the race."
             + (options.AllowInconclusive ? null : $" To search anyway, set {nameof(options.AllowInconclusive)}.")),
         { Coverage.Obstacle: var (outcome, text) } => Report(findings.Coverage, outcome, text),
         { IsComplete: false } => Report(
             findings.Coverage,
             ExplorationOutcome.Incomplete,
-            "No run failed, but the search stopped before it was complete. Make the actors do less, select fewer faults, or increase "
-            + (findings.Coverage.Runs >= options.MaxRuns ? "ExplorerOptions.MaxRuns." : $"ExplorerOptions.MaxDuration. {GapText.UseClock}")
+            "No run failed, but the search stopped before it was complete. Use fewer actors, commands, or faults, or increase "
+            + (findings.Coverage.Runs >= options.MaxRuns ? "ExplorerOptions.MaxRuns." : "ExplorerOptions.MaxDuration.")
+            + (findings.Coverage.HasRealDelays ? $" {GapText.UseClock}" : null)
             + (findings.Coverage.HasLock ? " The actors wait for each other in memory, so even unrelated steps are reordered." : null)),
         _ => Report(findings.Coverage, ExplorationOutcome.Passed, text: null),
     };
