@@ -87,7 +87,9 @@ internal sealed class Actor(int index, Func<Task>? body, Proxy proxy)
     public bool IsStalled { get; set; }
 
     /// <summary>Gets a value indicating whether a stalled actor has run again, or has a blocked thread that may be waking up.</summary>
-    public bool MayHaveResumed => _hasRunSinceStall || !_threads.IsEmpty;
+    public bool MayHaveResumed => _hasRunSinceStall || HasThreads;
+
+    public bool HasThreads => !_threads.IsEmpty;
 
     /// <summary>Gets or sets the faults that have affected the actor's own commands.</summary>
     public ExplorerFaults Faults { get; set; }

@@ -97,7 +97,7 @@ internal sealed class Standstill(IReadOnlyList<Actor> actors, Turns turns, RunCo
     {
         IEnumerable<Actor> ListResumed() =>
             actors.Where(one => one is { IsStalled: true, IsStopped: false } && context.Waiter.IsWaiting(one));
-        var hasSetupTimer = context.Proxy.Clock.Timers.Exists(timer => timer.Owner is null);
+        var hasSetupTimer = _jumps < MaxJumps && context.Proxy.Clock.Timers.Exists(timer => timer.Owner is null);
         var mayResume = Stalled.Any(actor => !hasSetupTimer || actor.RealTimers.HasDelayWithin(context.Options.HangTimeout));
         var canContinue = context.Waiter.Until(
             () => actors.Any(turns.CanStep) || ListResumed().Any(), mayResume ? context.Options.HangTimeout : TimeSpan.Zero);

@@ -5,7 +5,7 @@ namespace RedisTopologies.Testing.Exploring.Running;
 /// <summary>Waits until the code under test can't make progress without another step.</summary>
 /// <remarks>
 /// An actor that awaits each command needs no timing: after a reply, it either sends a command, declares an access, or finishes. Work
-/// that it queues is tracked by <see cref="PoolWork"/>. A period of quiet covers the remaining background work, such as that of timers.
+/// that it queues is tracked by <see cref="PoolWork"/>. A period of quiet covers the remaining background work, such as that of threads.
 /// Nothing here depends on the rest of the process being idle.
 /// </remarks>
 internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, CancellationToken cancellationToken)
@@ -34,10 +34,10 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     /// <remarks>Actors that share an ungated connection wait for each other. Only a replay uses the result of such a run.</remarks>
     public TimeSpan Stall => (HasUngatedSharing && _pace != Pace.Slowest ? mode with { HasWaits = true } : mode).GetStall(hangTimeout);
 
-    private bool HasUngatedSharing => !proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1);
-
     /// <summary>Gets the pace that's needed for the background work of steps that weren't expected to start any.</summary>
     public Pace NeededPace { get; private set; } = Pace.Fast;
+
+    private bool HasUngatedSharing => !proxy.Gate.IsClosed && proxy.Clients.Exists(client => client.Users.Count > 1);
 
     /// <summary>Gets the total time that this instance has waited, excluding long pauses.</summary>
     private TimeSpan Waited { get; set; }
@@ -53,16 +53,16 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     /// <summary>Serves the clients until a condition is true. Returns false if the timeout elapses first.</summary>
     public bool Until(Func<bool> condition, TimeSpan timeout)
     {
-        for (var end = Waited + timeout; !condition();)
+        for (var before = Waited; !condition();)
         {
-            if (Waited >= end)
+            if (Waited - before >= timeout)
             {
                 return false;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
             var start = TimeProvider.System.GetTimestamp();
-            proxy.Pump(milliseconds: 1);
+            proxy.Pump(Spinner.TryYield(Waited - before) ? 0 : 1);
             Waited += TimeProvider.System.GetElapsedTime(start) is var slice && slice < MaxSlice ? slice : MaxSlice;
         }
 
