@@ -106,6 +106,30 @@ public sealed class SharedConnectionTests
     }
 
     [Fact]
+    public async Task A_semaphore_is_taken_in_every_order_although_the_keys_are_unrelated()
+    {
+        SortedSet<string> orders = new(StringComparer.Ordinal);
+        await Explore.PassesAsync(
+            async run =>
+            {
+                var (db, semaphore, order) = (await run.OpenAsync(), new SemaphoreSlim(1), string.Empty);
+                async Task WorkAsync(string name)
+                {
+                    await semaphore.WaitAsync();
+                    await db.StringIncrementAsync(name);
+                    order += name;
+                    semaphore.Release();
+                }
+
+                await run.RaceAsync(() => WorkAsync("a"), () => WorkAsync("b"), () => WorkAsync("c"));
+                orders.Add(order);
+            },
+            Explore.NoFaults);
+
+        Assert.Equal(["abc", "acb", "bac", "bca", "cab", "cba"], orders);
+    }
+
+    [Fact]
     public async Task A_crash_stops_every_unfinished_actor_and_an_error_affects_only_one()
     {
         SortedSet<string> seen = new(StringComparer.Ordinal);

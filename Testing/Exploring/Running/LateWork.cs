@@ -34,7 +34,8 @@ internal sealed class LateWork(Race race, RunContext context)
 
         // After a new sequence of commands, wait for untracked work, such as a thread. Skip actors that threw and have no thread left.
         var known = context.History.Behaviors.Count;
-        context.History.Behaviors.UnionWith(race.Actors.Where(actor => actor.Exception is null || actor.HasThreads).Select(race.GetBehavior));
+        context.History.Behaviors.UnionWith(
+            race.Actors.Where(actor => actor.Exception is null || actor.HasThreads).Select(race.GetBehavior));
         var (signals, isNew) = (context.Proxy.Signals, context.History.Behaviors.Count > known && _actors.Length == race.Actors.Count);
         var quiet = Pace.Slow.Quiet - context.Mode.Pace.Quiet;
         return WatchDelays() ?? (isNew && _waiter.Until(() => signals != context.Proxy.Signals, quiet) ? Pace.Slow : Pace.Fast);
