@@ -3,8 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Relay;
 
 namespace RedisTopologies.Hosting;
 
@@ -22,8 +20,6 @@ internal sealed record AppHostServices(
     IHostApplicationLifetime Lifetime,
     TimeProvider Time)
 {
-    public RelayOrigins Origins { get; } = new();
-
     /// <summary>Gets the health check service. It's resolved on demand, because the topologies' checks depend on this object.</summary>
     public HealthCheckService HealthChecks => Provider.GetRequiredService<HealthCheckService>();
 

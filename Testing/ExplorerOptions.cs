@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RedisTopologies.Testing.Exploring.Search;
 
 namespace RedisTopologies.Testing;
@@ -31,10 +32,14 @@ public enum ExplorerFaults
     Eviction = 32,
 
     /// <summary>Before a command, a failover undoes the last one, two, or three writes. The connections stay usable.</summary>
-    Failover = 64,
+    LossyFailover = 64,
+
+    /// <summary>Provided for backward compatibility. Use <see cref="LossyFailover"/> instead.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    Failover = LossyFailover,
 
     /// <summary>All faults.</summary>
-    All = Default | Expiration | Eviction | Failover,
+    All = Default | Expiration | Eviction | LossyFailover,
 }
 
 /// <summary>Specifies the faults and the limits of an exploration.</summary>

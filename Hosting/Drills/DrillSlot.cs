@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Execution;
 using RedisTopologies.Hosting.Drills.Reports;
-using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills;
 

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Control;
 
 namespace RedisTopologies.Hosting.Drills;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using RedisLib;
 using RedisLib.Resp;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Experiments;
 

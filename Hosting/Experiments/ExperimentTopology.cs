@@ -1,6 +1,6 @@
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
 
 namespace RedisTopologies.Hosting.Experiments;
 

@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies;
 
@@ -45,7 +45,7 @@ public sealed class Fault
     /// <summary>Partitions the primary from all other nodes. Clients can still reach it.</summary>
     /// <param name="duration">The value of <see cref="Duration"/>.</param>
     public static Fault PartitionPrimary(TimeSpan? duration = null) =>
-        new(new(node => $"isolate {node}") { Network = node => new NetworkFault.Partition(node) }, duration);
+        new(new(node => $"partition {node}") { Network = node => new NetworkFault.Partition(node) }, duration);
 
     /// <summary>Provided for backward compatibility. Use <see cref="PartitionPrimary"/> instead.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -164,7 +164,7 @@ public sealed class Fault
         return Retarget([], key);
     }
 
-    /// <summary>Returns a description of the fault, such as <c>isolate the primary</c>.</summary>
+    /// <summary>Returns a description of the fault, such as <c>partition the primary</c>.</summary>
     public override string ToString() => Definition.Describe(Definition.Nodes is [var node] ? node : "the primary");
 
     private static string Format(TimeSpan delay) => string.Create(CultureInfo.InvariantCulture, $"{delay.TotalMilliseconds:0} ms");

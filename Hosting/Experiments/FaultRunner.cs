@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Experiments;
-using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies;
 

@@ -1,5 +1,5 @@
 using RedisLib.Slots;
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies.Hosting.Experiments;
 

@@ -2,8 +2,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using RedisLib.Connections;
-using RedisTopologies.Hosting.Encryption;
-using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Network.Protocol;
+using RedisTopologies.Hosting.Network.Relay;
+using RedisTopologies.Hosting.Planning.Encryption;
 
 namespace RedisTopologies.Hosting.Experiments;
 
@@ -43,7 +44,7 @@ internal sealed class NodeMonitor : IDisposable
             string[][] commands = options.Password is { } password ? [["AUTH", password], ["MONITOR"]] : [["MONITOR"]];
             foreach (var command in commands)
             {
-                await SendAsync(command, timeout.Token).ConfigureAwait(false);
+                await _stream.WriteAsync(RespRequests.Encode(command), timeout.Token).ConfigureAwait(false);
                 if (await reader.ReadLineAsync(timeout.Token).ConfigureAwait(false) != Success)
                 {
                     return;
@@ -64,7 +65,7 @@ internal sealed class NodeMonitor : IDisposable
         try
         {
             // The reply follows the output for all earlier commands.
-            await SendAsync(["QUIT"], cancellationToken).ConfigureAwait(false);
+            await _stream.WriteAsync(RespRequests.Encode(["QUIT"]), cancellationToken).ConfigureAwait(false);
             return await _recording.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsConnectionFailure(failure))
@@ -108,11 +109,5 @@ internal sealed class NodeMonitor : IDisposable
         // Disconnect, so that the node doesn't buffer output that is never read.
         _socket.Dispose();
         return null;
-    }
-
-    private async Task SendAsync(string[] words, CancellationToken cancellationToken)
-    {
-        var request = $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"))}";
-        await _stream.WriteAsync(Encoding.UTF8.GetBytes(request), cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,6 @@
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies.Hosting.Experiments;
 
@@ -47,7 +47,7 @@ internal sealed class RunningFault(ExperimentTopology topology, FaultDefinition 
 
         if (fault.StopsNode)
         {
-            await topology.ExecuteAsync(target.Node, fault.Action == FaultAction.Kill ? NodeCommands.Kill : NodeCommands.Pause)
+            await topology.ExecuteAsync(target.Node, fault.Action == FaultAction.Kill ? CommandNames.Kill : CommandNames.Pause)
                 .ConfigureAwait(false);
         }
         else if (fault.Action == FaultAction.ResetConnections)
@@ -71,9 +71,9 @@ internal sealed class RunningFault(ExperimentTopology topology, FaultDefinition 
         {
             await topology.ExecuteAsync(target.Node, KnownResourceCommands.StartCommand).ConfigureAwait(false);
         }
-        else if (fault.Action == FaultAction.Pause && state is not null && NodeCommands.IsPaused(state))
+        else if (fault.Action == FaultAction.Pause && state is not null && NodeStatus.IsPaused(state))
         {
-            await topology.ExecuteAsync(target.Node, NodeCommands.Resume).ConfigureAwait(false);
+            await topology.ExecuteAsync(target.Node, CommandNames.Resume).ConfigureAwait(false);
         }
     }
 

@@ -1,6 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 using static RedisTopologies.Hosting.Experiments.CheckLimits;
 
 namespace RedisTopologies.Hosting.Experiments;

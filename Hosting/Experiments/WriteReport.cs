@@ -11,7 +11,7 @@ public sealed record WriteReport
     /// <summary>Gets the name of the topology.</summary>
     public string Topology { get; }
 
-    /// <summary>Gets a description of the fault and its target, such as <c>isolate cache-1</c>.</summary>
+    /// <summary>Gets a description of the fault and its target, such as <c>partition cache-1</c>.</summary>
     public string Fault { get; }
 
     /// <summary>Gets all writes in ascending order of their IDs.</summary>

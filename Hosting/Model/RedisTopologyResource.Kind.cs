@@ -1,15 +1,10 @@
 using System.Collections.Immutable;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Publishing.Azure;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -39,19 +34,13 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets the name of the icon shown for the topology in the dashboard.</summary>
     internal abstract string Icon { get; }
 
-    /// <summary>Gets the command that displays the status reported by each node.</summary>
-    internal virtual NodeTable NodeTable => ReplicationTable.Instance;
-
-    /// <summary>Gets the queries and the wording for the live page.</summary>
-    internal virtual LiveProfile LiveProfile => LiveProfile.Default;
-
     internal virtual RoleNames RoleNames => RoleNames.Default;
-
-    /// <summary>Gets the name and display text of the topology's failover command.</summary>
-    internal virtual FailoverCommand Failover => FailoverCommand.Default;
 
     /// <summary>Gets the name of the endpoint used for node-to-node communication, if the topology has one.</summary>
     internal virtual string BusEndpointName => "bus";
+
+    /// <summary>Gets the command that the observer sends to each master in addition to <c>INFO</c>, or null.</summary>
+    internal virtual RedisCommand? MasterQuery => null;
 
     /// <summary>Gets the OpenTelemetry unit of the replication lag metric.</summary>
     internal virtual string LagUnit => "By";
@@ -80,7 +69,7 @@ public abstract partial class RedisTopologyResource
     internal virtual bool DemotesSecondMaster => false;
 
     /// <summary>
-    /// Gets a value indicating whether an operator must replace an isolated master, by forcing a failover and later demoting that master.
+    /// Gets a value indicating whether an operator must replace a partitioned master, by forcing a failover and later demoting that master.
     /// </summary>
     internal virtual bool NeedsOperator => false;
 
@@ -94,12 +83,6 @@ public abstract partial class RedisTopologyResource
 
     /// <summary>Gets a sentence that describes the effect of a partition. It is shown in the confirmation for that command.</summary>
     internal virtual string PartitionWarning => "If another node takes over, the writes that this node accepts meanwhile will be lost.";
-
-    /// <summary>
-    /// Gets a function that makes a server partition itself from its peers (true) or reconnect (false), for use without the fault relay.
-    /// The value is null if the servers can't do that.
-    /// </summary>
-    internal virtual Func<RunningTopology, IRedisNodeResource, bool, CancellationToken, Task<ExecuteCommandResult>>? SelfPartition => null;
 
     /// <summary>Gets a value indicating whether data is replicated over the node-to-node port instead of the client port.</summary>
     internal virtual bool ReplicatesOverBus => false;
@@ -132,12 +115,6 @@ public abstract partial class RedisTopologyResource
     internal virtual IReadOnlyList<string> GetArguments(IRedisNodeResource node) => [];
 
     internal abstract string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration);
-
-    /// <summary>Returns the shell functions that a published node uses to form, repair and leave the topology.</summary>
-    internal virtual NodeScript GetScript(IRedisNodeResource node) => NodeScript.Standalone;
-
-    /// <summary>Gets the Azure Managed Redis configuration that is equivalent to this topology, or null if there is none.</summary>
-    internal virtual ManagedRedis? ManagedRedis => null;
 
     /// <summary>Gets an error message that explains why the nodes can't be deployed to Azure Container Apps, or null if they can.</summary>
     internal virtual string? ContainerAppsError => null;
@@ -172,14 +149,4 @@ public abstract partial class RedisTopologyResource
 
     /// <summary>Returns the topology-specific statistics to show for a node in the dashboard, keyed by property name.</summary>
     internal virtual IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => ImmutableDictionary<string, string>.Empty;
-
-    /// <summary>Adds the commands that are specific to this type of topology.</summary>
-    internal virtual void AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
-    {
-    }
-
-    /// <summary>Adds the node commands that are specific to this type of topology.</summary>
-    internal virtual void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
-    {
-    }
 }

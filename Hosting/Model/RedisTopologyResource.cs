@@ -1,13 +1,11 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Encryption;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Handles;
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Encryption;
+using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Relay;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -95,10 +93,13 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
 
     /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
-    internal TopologyNodes? NodesInModel { get; set; }
+    internal ITopologyNodes? NodesInModel { get; set; }
 
     /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
     internal Publication? Publication { get; set; }
+
+    /// <summary>Gets the part of <see cref="Publication"/> from which connection strings are built.</summary>
+    internal IPublishedConnection? PublishedConnection => Publication;
 
     /// <summary>Gets or sets the link to the <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
     internal RedisHandle? Handle { get; set; }
@@ -107,7 +108,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     internal bool IsConverted => Handle is { IsReplaced: true };
 
     /// <summary>Returns <see cref="NodesInModel"/> after applying the latest settings of the <c>AddRedis</c> resource.</summary>
-    internal TopologyNodes? ReadNodesEarly()
+    internal ITopologyNodes? ReadNodesEarly()
     {
         if (NodesInModel is { Plan: null })
         {
@@ -115,6 +116,14 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         }
 
         return NodesInModel;
+    }
+
+    /// <summary>Changes the settings, and discards any nodes that were created from the previous ones.</summary>
+    internal void ChangeSettings(Action<TopologySettings> change)
+    {
+        Handle?.CopySettings();
+        change(Settings);
+        NodesInModel?.Reset();
     }
 
     /// <summary>Enables or disables RaftNode as the server that the nodes run.</summary>

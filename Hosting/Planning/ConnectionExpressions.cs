@@ -1,6 +1,6 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Encryption;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Encryption;
 
 namespace RedisTopologies.Hosting.Planning;
 
@@ -32,7 +32,7 @@ internal static class ConnectionExpressions
     /// refer to a sentinel.
     /// </summary>
     public static IEnumerable<KeyValuePair<string, ReferenceExpression>> PropertiesForHandle(RedisTopologyResource topology) =>
-        topology.Publication is { HasOwnServers: false } publication
+        topology.PublishedConnection is { HasOwnServers: false } publication
             ? publication.Properties
             : Properties(topology, user: null, forHandle: true);
 
@@ -95,11 +95,11 @@ internal static class ConnectionExpressions
         }
 
         yield return new("Uri", Uri(topology.Scheme, first, user?.Name, password));
-        if (useSentinel && topology.Publication is null)
+        if (useSentinel && topology.PublishedConnection is null)
         {
             yield return new("PrimaryUri", Uri(topology.Scheme, primary, user?.Name, password));
         }
-        else if (useSentinel && topology.Publication is { PrimaryServiceAddress: { } service } publication)
+        else if (useSentinel && topology.PublishedConnection is { PrimaryServiceAddress: { } service } publication)
         {
             var uri = Uri(topology.Scheme, service, user?.Name, password);
             yield return new("PrimaryUri", publication.ChooseByTarget(uri, elsewhere: null));
@@ -120,13 +120,13 @@ internal static class ConnectionExpressions
 
     /// <summary>Returns the address of the relay or Service that leads to the primary, or else of the first data node.</summary>
     private static SeedAddress GetPrimaryAddress(RedisTopologyResource topology, SeedAddress firstSeed) =>
-        topology.Publication?.PrimaryAddress
+        topology.PublishedConnection?.PrimaryAddress
         ?? ((topology.NodesInModel?.Plan?.Shape ?? topology.Shape).HasMovingPrimary ? topology.PrimaryReference.Property : firstSeed);
 
     /// <summary>Returns the addresses to include in the connection string, using the specified endpoint of each node.</summary>
     private static IReadOnlyList<SeedAddress> GetSeeds(RedisTopologyResource topology, string endpoint)
     {
-        if (topology.Publication is { } publication)
+        if (topology.PublishedConnection is { } publication)
         {
             return publication.SeedAddresses;
         }
@@ -142,7 +142,7 @@ internal static class ConnectionExpressions
 
     private static ClientTls? GetTls(RedisTopologyResource topology) => topology.NodesInModel switch
     {
-        null => topology.Publication?.Certificates?.Client,
+        null => topology.PublishedConnection?.ClientTls,
         { Plan.Tls.Client: { } tls } => new(tls.Host!, ReferenceExpression.Create($"{tls.Authority}")),
         { Plan: null } when topology.Settings.Tls == true => new(KeyPair.Host, ReferenceExpression.Empty),
         _ => null,

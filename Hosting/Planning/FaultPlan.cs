@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Planning;
 

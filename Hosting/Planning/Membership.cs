@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace RedisTopologies.Hosting.Planning;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Encryption;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Encryption;
+using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Planning;
 
@@ -188,7 +188,7 @@ internal sealed class TopologyPlan
     {
         KeyDirectory.Acquire();
         ExitCleanup.Shared.RemoveDirectoryAtExit(KeyDirectory);
-        const string file = Configuration.TlsFiles.CaBundle;
+        const string file = Model.Configuration.TlsFiles.CaBundle;
         PrivateFiles.Write(Path.Combine(KeyDirectory.Path, file), TlsFiles[file]);
         return KeyDirectory.Path;
     }

@@ -1,6 +1,6 @@
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Planning;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing;

@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Environments;
@@ -13,7 +14,7 @@ namespace RedisTopologies.Hosting.Publishing;
 /// </remarks>
 /// <param name="builder">The application builder.</param>
 /// <param name="topology">The topology to publish.</param>
-internal sealed class Publication(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
+internal sealed class Publication(IDistributedApplicationBuilder builder, RedisTopologyResource topology) : IPublishedConnection
 {
     private readonly bool _isForAzure = PublishingSteps.IsWritingManifest(builder);
     private readonly ParameterResource _connectionString = SecretParameter.Create(builder, ExistingServers.GetParameterName(topology));
@@ -56,18 +57,18 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// Gets the Azure Managed Redis instance that replaces the topology, or null if the topology uses containers or existing servers.
     /// </summary>
     public ManagedRedis? Managed => _isForAzure && Existing is null && HasOwnServersOnAzure != true && !DefaultsToContainers
-        ? topology.ManagedRedis
+        ? ICustomPublishing.For(topology).ManagedRedis
         : null;
 
-    /// <summary>Gets a value indicating whether the topology's nodes are published as containers.</summary>
     public bool HasOwnServers => Existing is null && Managed is null;
 
     public ReferenceExpression ConnectionString => Defer(() => CurrentConnectionString);
 
+    public ClientTls? ClientTls => Certificates?.Client;
+
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties =>
         CurrentProperties.Select(property => KeyValuePair.Create(property.Key, Defer(() => GetCurrentProperty(property.Key))));
 
-    /// <summary>Gets the server addresses that are listed in the connection string.</summary>
     public IReadOnlyList<SeedAddress> SeedAddresses => GetAddresses(TopologyDeployment.Create(topology).Seeds);
 
     /// <summary>Gets the address of the first data node.</summary>
@@ -79,17 +80,12 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
             ? $"{name}-node"
             : name;
 
-    /// <summary>
-    /// Gets the address of the Service that leads to the primary on Kubernetes, or null if the topology has no such Service or another
-    /// publisher deploys it.
-    /// </summary>
     public SeedAddress? PrimaryServiceAddress =>
         !_isForAzure && !PublishingSteps.UsesEnvironments(builder)
         && TopologyDeployment.Create(topology, NodeListSource.ShapeFile) is { PrimaryService: { } service } deployment
             ? property => FormatAddress(service, deployment.Groups[0].Ports.Port, property)
             : null;
 
-    /// <summary>Gets the address of the primary Service on Kubernetes, and of the first data node elsewhere.</summary>
     public SeedAddress PrimaryAddress => PrimaryServiceAddress is { } service
         ? property => ChooseByTarget((ReferenceExpression)service(property), (ReferenceExpression)FirstServerAddress(property))
         : FirstServerAddress;
@@ -111,7 +107,6 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         : Managed is { } managed ? GetProperties(managed)
         : ConnectionExpressions.Properties(topology);
 
-    /// <summary>Returns an expression that has one value on Kubernetes and another value, or none, on the other targets.</summary>
     public ReferenceExpression ChooseByTarget(ReferenceExpression onKubernetes, ReferenceExpression? elsewhere) =>
         ReferenceExpression.Create($"{new KubernetesValue(topology, onKubernetes, elsewhere)}");
 

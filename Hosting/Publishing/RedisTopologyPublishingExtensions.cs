@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Publishing;
+
 namespace Aspire.Hosting;
 
 /// <summary>Provides extension methods that control how a topology is published. These methods have no effect in run mode.</summary>
@@ -38,7 +40,7 @@ public static class RedisTopologyPublishingExtensions
         where T : RedisTopologyResource
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.Resource.ManagedRedis is null
+        return ICustomPublishing.For(builder.Resource).ManagedRedis is null
             ? throw new DistributedApplicationException(
                 $"{builder.Resource.Name}: Azure Managed Redis can't replace a Raft group, because it can lose acknowledged writes. "
                 + $"Remove {nameof(PublishAsAzureManagedRedis)} to deploy the Raft nodes, or use AddRedisReplication instead.")

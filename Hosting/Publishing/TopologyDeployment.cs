@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Publishing.Monitoring;
 
 namespace RedisTopologies.Hosting.Publishing;
@@ -66,7 +66,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         var sentinels = names.Skip(shape.DataNodes).ToArray();
         RedisNodeContainerResource Node(string node, bool isSentinel) =>
             new(node, topology.Settings.CommandInContainer, topology, isSentinel);
-        var serverScript = topology.GetScript(Node(servers[0], isSentinel: false));
+        var serverScript = ICustomPublishing.For(topology).GetScript(Node(servers[0], isSentinel: false));
         if (source == NodeListSource.ShapeFile && serverScript.ResizeParts.Count == 0)
         {
             source = NodeListSource.Script;
@@ -113,7 +113,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
             Extra = [.. RaftNodeMetrics.GetDefaults(topology.Settings).Concat(topology.Settings.GetExtraLines()).Select(
                 line => KeyValuePair.Create(NodeScript.Escape(line.Key), NodeScript.Escape(line.Value)))],
         };
-        var script = topology.GetScript(node);
+        var script = ICustomPublishing.For(topology).GetScript(node);
         script = source == NodeListSource.Variables ? script with { Imports = PeerVariables } : script;
         string[] resize = source == NodeListSource.ShapeFile ? [NodeScript.Shape, .. script.ResizeParts] : [];
 

@@ -1,7 +1,7 @@
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Running;
 
 namespace Hosting.Tests;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Resp;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Testing;
 using KitApplication = RedisTopologies.Testing.TestApplication;
 

@@ -1,6 +1,5 @@
 using RedisLib;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 
 namespace Hosting.Tests;
 
@@ -51,7 +50,7 @@ internal static class TestTopologies
 
     public static async Task AssertKilledMasterRejoinsAsync(TestApplication application, RedisMode mode)
     {
-        await application.ExecuteAsync("cache-1", NodeCommands.Kill);
+        await application.ExecuteAsync("cache-1", CommandNames.Kill);
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value is not null
             && value.StartsWith("5 of 6 up, master", StringComparison.Ordinal) && !value.Contains("cache-1", StringComparison.Ordinal)
             && (mode == RedisMode.Sentinel || value.Split(',').Length == 4));

@@ -34,6 +34,6 @@ public sealed class SynonymTests
 
         Assert.All(
             [Fault.PartitionPrimary(duration), Fault.IsolatePrimary(duration)],
-            fault => Assert.Equal(("isolate the primary", duration), (fault.ToString(), fault.Duration)));
+            fault => Assert.Equal(("partition the primary", duration), (fault.ToString(), fault.Duration)));
     }
 }

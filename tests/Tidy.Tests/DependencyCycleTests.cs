@@ -2,7 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>Detects dependency cycles between sibling directories, based on the using directives in their files.</summary>
+/// <summary>Detects dependency cycles between sibling directories.</summary>
+/// <remarks>
+/// The dependencies come from the using directives. Those of Hosting come from its compiled types instead, because its public types are in
+/// namespaces that need no directive.
+/// </remarks>
 public sealed partial class DependencyCycleTests
 {
     [Fact]
@@ -29,14 +33,17 @@ public sealed partial class DependencyCycleTests
         return found;
     }
 
-    /// <summary>
-    /// Returns one dependency for each using directive, as the pair of sibling directories where the file's path and the namespace diverge.
-    /// </summary>
-    private static IEnumerable<(string From, string To)> GetDependencies() =>
-        from file in Repository.ProductCode
+    private static IEnumerable<(string[] Source, string[] Target)> ReadDirectives() =>
+        from file in Repository.ProductCode.Except(Repository.CSharp("Hosting/"))
         from directive in UsingDirective().Matches(Repository.Read(file))
         let source = file.Replace("RaftNode/Engine/", "RaftNode/", StringComparison.Ordinal).Split('/')[..^1]
-        let target = directive.Groups["folder"].Value.Split('.')
+        select (source, directive.Groups["folder"].Value.Split('.'));
+
+    /// <summary>Returns each dependency as the pair of sibling directories where the paths of its source and target diverge.</summary>
+    private static IEnumerable<(string From, string To)> GetDependencies() =>
+        from use in ReadDirectives().Concat(HostingLayerTests.Dependencies.Select(use => (Source: use.From.Path, Target: use.To.Path)))
+        let source = use.Source
+        let target = use.Target
         let shared = source.Zip(target).TakeWhile(pair => pair.First == pair.Second).Count()
         where shared > 0 && shared < source.Length && shared < target.Length
         select (string.Join('/', source[..(shared + 1)]), string.Join('/', target[..(shared + 1)]));

@@ -9,7 +9,9 @@ public sealed partial class ModeTests
 {
     private const string ModeFolders = "RedisLib/Modes/";
 
-    private const string TopologyFolders = "Hosting/Topologies/";
+    /// <summary>The files that implement one type of topology each. <c>Registration/</c> is shared by all types.</summary>
+    private static readonly string[] TopologyFiles =
+        [.. Repository.CSharp("Hosting/Topologies/").Except(Repository.CSharp("Hosting/Topologies/Registration/"))];
 
     /// <summary>The only file that is allowed to reference every mode.</summary>
     private const string ModeTable = "RedisLib/Modes/TopologyModes.cs";
@@ -22,7 +24,7 @@ public sealed partial class ModeTests
         ["RedisLib/"] = [ModeFolders],
         ["ApiService/"] = ["ApiService/Cluster/", "ApiService/Topologies/ConfiguredTopologies.cs"],
         ["AppHost/"] = [],
-        ["Hosting/"] = [TopologyFolders],
+        ["Hosting/"] = TopologyFiles,
         ["Testing/"] = ["Testing/TestTopology.cs", "Testing/RaftNodeServer.cs", "Testing/Exploring/Clients/Client.cs"],
     };
 
@@ -61,7 +63,7 @@ public sealed partial class ModeTests
     [Fact]
     public void Topology_specific_types_are_not_referenced_outside_their_directory()
     {
-        var types = Repository.CSharp(TopologyFolders)
+        var types = TopologyFiles
             .Select(file => (Folder: Path.GetDirectoryName(file)!, Type: Path.GetFileNameWithoutExtension(file)))
             .ToList();
         var violations =

@@ -67,6 +67,8 @@ public sealed class DrillScenario
 
     internal Scenario Definition { get; }
 
+    internal bool AffectsOnlyWrites => Definition.AffectsOnlyWrites;
+
     /// <summary>Gets the sets and the single scenarios that a command can select, keyed by name.</summary>
     internal static IReadOnlyList<KeyValuePair<string, IReadOnlyList<DrillScenario>>> Selections { get; } =
     [

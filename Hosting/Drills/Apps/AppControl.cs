@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

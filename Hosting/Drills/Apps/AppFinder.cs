@@ -1,8 +1,8 @@
 using Aspire.Hosting.Redis;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Configuration;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

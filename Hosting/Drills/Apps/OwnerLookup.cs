@@ -1,8 +1,8 @@
 using System.Net;
 using RedisTopologies.Hosting.Drills.Recording;
-using RedisTopologies.Hosting.Faults.Callers;
-using RedisTopologies.Hosting.Relay;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Network.Faults.Callers;
+using RedisTopologies.Hosting.Network.Relay;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Drills.Apps;
 

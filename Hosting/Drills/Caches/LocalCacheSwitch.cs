@@ -1,5 +1,5 @@
 using RedisTopologies.Hosting.Drills.Apps;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace RedisTopologies.Hosting.Drills.Caches;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Control;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting.Redis;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 

@@ -1,6 +1,6 @@
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 

@@ -1,9 +1,9 @@
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Running;
 
 namespace RedisTopologies.Hosting.Drills.Execution;
 

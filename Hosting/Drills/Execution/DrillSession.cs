@@ -1,13 +1,13 @@
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Servers;
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Faults.Callers;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Network.Faults;
+using RedisTopologies.Hosting.Network.Faults.Callers;
 
 namespace RedisTopologies.Hosting.Drills.Execution;
 

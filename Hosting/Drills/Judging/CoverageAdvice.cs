@@ -38,7 +38,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     private IReadOnlyList<AppTimeline> Apps => judge.Timeline.Apps;
 
-    private DrillScenario[] WriteScenarios => [.. scenarios.Where(one => one.Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites))];
+    private DrillScenario[] WriteScenarios => [.. scenarios.Where(one => one.AffectsOnlyWrites)];
 
     /// <summary>Gets the sign-ins and expectations that fail in the baseline. A pass without them would mislead their author.</summary>
     private IEnumerable<string> BrokenJourneys =>

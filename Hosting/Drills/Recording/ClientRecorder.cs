@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using RedisLib;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
-using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Relay;
+using RedisTopologies.Hosting.Network.Faults;
+using RedisTopologies.Hosting.Network.Relay;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 

@@ -5,6 +5,7 @@ using System.Text;
 using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
+using RedisTopologies.Hosting.Network.Protocol;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 
@@ -35,9 +36,6 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
     /// <summary>The number of digits of a script's SHA-1 hash that identify it in reports.</summary>
     private const int HashDigits = 6;
 
-    /// <summary>The number of arguments that precede the real command in <c>RAFT.ONCE session sequence acknowledged command</c>.</summary>
-    private const int OnceArguments = 3;
-
     private string? _library;
     private string? _version;
 
@@ -50,8 +48,7 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
     public SentCommand Read(ReadOnlySpan<byte> request)
     {
         var arguments = new RespStrings(request);
-        var word = arguments.Next();
-        word = Ascii.EqualsIgnoreCase(word, "RAFT.ONCE"u8) ? arguments.After(OnceArguments) : word;
+        var word = RespRequests.ReadName(ref arguments);
 
         Span<char> upper = stackalloc char[MaxNameLength];
         Ascii.ToUpper(word, upper, out var length);

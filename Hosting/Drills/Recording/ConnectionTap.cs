@@ -2,6 +2,7 @@ using System.Text;
 using RedisLib.Resp;
 using RedisTopologies.Hosting.Drills.Timeline;
 using RedisTopologies.Hosting.Experiments;
+using RedisTopologies.Hosting.Network.Protocol;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 

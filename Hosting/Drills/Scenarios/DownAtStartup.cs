@@ -1,5 +1,5 @@
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using RedisLib;
 using RedisTopologies.Hosting.Drills.Servers;
 using RedisTopologies.Hosting.Drills.Timeline;
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;

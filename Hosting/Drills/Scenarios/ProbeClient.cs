@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Recording;
-using RedisTopologies.Hosting.Relay;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Network.Protocol;
+using RedisTopologies.Hosting.Network.Relay;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;
 
@@ -47,8 +47,7 @@ internal sealed class ProbeClient(RunningTopology topology, ClientRecorder recor
     /// <summary>Sends a command, and returns its reply with the type prefix, such as <c>+PONG</c>.</summary>
     public Task<string> SendAsync(params string[] words) => _reader is not { } reader ? Task.FromResult(Closed) : TryAsync(async timeout =>
     {
-        var request = $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"));
-        await reader.BaseStream.WriteAsync(Encoding.UTF8.GetBytes(request), timeout).ConfigureAwait(false);
+        await reader.BaseStream.WriteAsync(RespRequests.Encode(words), timeout).ConfigureAwait(false);
         return await reader.ReadLineAsync(timeout).ConfigureAwait(false) ?? Closed;
     });
 

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;

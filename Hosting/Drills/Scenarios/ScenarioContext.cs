@@ -1,11 +1,11 @@
 using RedisLib;
 using RedisLib.Resp;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Servers;
 using RedisTopologies.Hosting.Experiments;
-using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;
 

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Faults;
+using RedisTopologies.Hosting.Network.Faults;
 
 namespace RedisTopologies.Hosting.Drills.Scenarios;
 

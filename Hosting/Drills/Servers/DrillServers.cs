@@ -2,12 +2,12 @@ using System.Globalization;
 using RedisLib;
 using RedisLib.Connections;
 using RedisLib.Resp;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Experiments;
-using RedisTopologies.Hosting.Faults;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Running;
-using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Drills.Servers;
 

@@ -1,6 +1,6 @@
 using RedisLib;
+using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Drills.Recording;
-using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Drills.Servers;
 

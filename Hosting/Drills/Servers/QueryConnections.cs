@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisLib.Connections;
 using RedisLib.Resp;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
 
 namespace RedisTopologies.Hosting.Drills.Servers;
 

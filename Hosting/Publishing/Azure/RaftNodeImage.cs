@@ -1,6 +1,7 @@
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -30,7 +31,7 @@ internal static class RaftNodeImage
         """;
 
     /// <summary>Gets the directory that contains the RaftNode binaries that ship with this package.</summary>
-    private static string PackagedDirectory => Runtime.RaftNodeServer.PackagedDirectory;
+    private static string PackagedDirectory => RaftNodeServer.PackagedDirectory;
 
     /// <summary>Creates the optional azd parameter that specifies a prebuilt image.</summary>
     public static ParameterResource CreateParameter(RedisTopologyResource topology) =>

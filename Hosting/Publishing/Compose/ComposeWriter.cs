@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Publishing.Variables;
 using RedisTopologies.Hosting.Publishing.Workloads;
 using static RedisTopologies.Hosting.Publishing.PublishedApplication;

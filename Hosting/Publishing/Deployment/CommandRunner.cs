@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;

@@ -1,5 +1,5 @@
 using System.Text;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing.Environments;
 

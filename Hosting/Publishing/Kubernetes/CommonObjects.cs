@@ -1,5 +1,6 @@
 using k8s;
 using k8s.Models;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Publishing.Workloads;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;

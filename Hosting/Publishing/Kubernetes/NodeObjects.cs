@@ -1,6 +1,6 @@
 using k8s;
 using k8s.Models;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Publishing.Workloads;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 
 namespace Aspire.Hosting;
 
@@ -25,6 +25,7 @@ public static class RedisTopologyMonitoringExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var monitoring = MonitoringSettings.Create(otlpEndpoint, builder.Resource.Name);
-        return RedisTopologySettingsExtensions.Change(builder, settings => settings.Monitoring = monitoring);
+        builder.Resource.ChangeSettings(settings => settings.Monitoring = monitoring);
+        return builder;
     }
 }

@@ -1,6 +1,6 @@
 using System.Collections;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Publishing.Omissions;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Workloads;

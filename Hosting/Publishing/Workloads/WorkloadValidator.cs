@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Model;
 
 namespace RedisTopologies.Hosting.Publishing.Workloads;
 

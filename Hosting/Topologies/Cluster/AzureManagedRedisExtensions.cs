@@ -1,6 +1,6 @@
 using RedisLib;
-using RedisTopologies.Hosting.Model;
-using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Topologies.Registration;
 
 namespace Aspire.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 

@@ -1,8 +1,8 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.LivePage;
-using RedisTopologies.Hosting.Observation;
-using static RedisTopologies.Hosting.LivePage.Wording;
+using RedisTopologies.Hosting.Control.Observation;
+using RedisTopologies.Hosting.Dashboard.LivePage;
+using static RedisTopologies.Hosting.Dashboard.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
@@ -10,8 +10,6 @@ namespace RedisTopologies.Hosting.Topologies.Cluster;
 internal sealed class ClusterLiveProfile : LiveProfile
 {
     public override string Tagline => "Sharded, asynchronous, automatic failover";
-
-    public override RedisCommand MasterQuery => ClusterNodesReply.Command;
 
     public override NodeReport Read(IRedisNodeResource node, NodeSnapshot snapshot, Func<RedisEndpoint, string> getName)
     {
@@ -26,7 +24,7 @@ internal sealed class ClusterLiveProfile : LiveProfile
         return report with { Slots = slots, Detail = $"{Format(slots.Sum(range => range.Count))} slots" };
     }
 
-    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
+    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Partition
         ? $" because the partitioned {target} accepted them, and a replica took over the slots without them"
         : base.ExplainLoss(fault, target);
 }

@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;

@@ -1,12 +1,11 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Dashboard.Commands;
+using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Topologies.Cluster;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -18,16 +17,19 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="name">The name of the resource.</param>
 /// <param name="masters">The number of masters.</param>
 /// <param name="replicasPerMaster">The number of replicas for each master.</param>
-public sealed class RedisClusterResource(string name, int masters, int replicasPerMaster) : RedisTopologyResource(name, RedisMode.Cluster)
+public sealed class RedisClusterResource(string name, int masters, int replicasPerMaster)
+    : RedisTopologyResource(name, RedisMode.Cluster), ICustomCommands, ICustomLiveProfile, ICustomPublishing
 {
     internal override TopologyShape DeclaredShape { get; } =
         new(DataNodes: masters * (1 + replicasPerMaster), Sentinels: 0, masters, HasBus: true);
 
     internal override string Icon => "DatabaseStack";
 
-    internal override LiveProfile LiveProfile { get; } = new ClusterLiveProfile();
+    internal override RedisCommand MasterQuery => ClusterNodesReply.Command;
 
-    internal override NodeTable NodeTable { get; } = new ClusterTable();
+    LiveProfile ICustomLiveProfile.LiveProfile { get; } = new ClusterLiveProfile();
+
+    NodeTable ICustomCommands.NodeTable { get; } = new ClusterTable();
 
     internal override bool PersistsRoles => true;
 
@@ -51,7 +53,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         "A cluster can't load those files because it spreads keys over several nodes. To copy the keys, mount that storage in a second "
         + "AddRedis resource with another name, and run 'redis-cli --cluster import' against it.";
 
-    internal override ManagedRedis ManagedRedis => Service;
+    ManagedRedis ICustomPublishing.ManagedRedis => Service;
 
     internal ManagedRedis Service { get; init; } = new("OSSCluster", RedisMode.Cluster);
 
@@ -60,7 +62,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         + $"Remove {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} to use Azure Managed Redis, "
         + "which supports cluster clients.";
 
-    internal override NodeScript GetScript(IRedisNodeResource node) => new("cluster.sh", "cluster-plan.sh", "cluster-layout.sh")
+    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) => new("cluster.sh", "cluster-plan.sh", "cluster-layout.sh")
     {
         ResizeParts = ["cluster-migration.sh", "cluster-safeguards.sh", "cluster-resize.sh"],
         Shards = masters,

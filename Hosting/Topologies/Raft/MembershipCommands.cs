@@ -1,5 +1,5 @@
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Running;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Dashboard.Commands;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 

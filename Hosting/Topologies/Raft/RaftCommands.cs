@@ -1,9 +1,9 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Lifecycle;
-using RedisTopologies.Hosting.Running;
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Statistics;
+using RedisTopologies.Hosting.Dashboard.Commands;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -27,7 +27,7 @@ internal static class RaftCommands
             UpdateState = TopologyCommands.WhenRunning,
         });
 
-    /// <inheritdoc cref="RedisTopologyResource.SelfPartition"/>
+    /// <inheritdoc cref="ICustomCommands.SelfPartition"/>
     public static Task<ExecuteCommandResult> SetPartitionedAsync(
         RunningTopology group, IRedisNodeResource node, bool isPartitioned, CancellationToken cancellationToken) =>
         isPartitioned ? PartitionAsync(group.Controller, node, cancellationToken) : HealAsync(group.Controller, node, cancellationToken);

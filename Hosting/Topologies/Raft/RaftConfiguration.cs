@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 

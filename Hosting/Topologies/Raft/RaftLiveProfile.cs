@@ -1,9 +1,9 @@
 using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.LivePage;
-using RedisTopologies.Hosting.Observation;
-using static RedisTopologies.Hosting.LivePage.Wording;
+using RedisTopologies.Hosting.Control.Observation;
+using RedisTopologies.Hosting.Dashboard.LivePage;
+using static RedisTopologies.Hosting.Dashboard.LivePage.Wording;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 

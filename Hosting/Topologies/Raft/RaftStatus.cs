@@ -1,6 +1,6 @@
 using System.Globalization;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 

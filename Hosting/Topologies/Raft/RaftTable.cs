@@ -1,8 +1,8 @@
 using RedisLib;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Lifecycle;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Statistics;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Publishing.Workloads;
 

@@ -1,5 +1,5 @@
-using RedisTopologies.Hosting.Model;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Topologies.Registration;
 
 namespace Aspire.Hosting;
 

@@ -1,12 +1,12 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Dashboard.Commands;
+using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Running;
 using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -19,7 +19,8 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="name">The name of the resource.</param>
 /// <param name="nodes">The initial number of nodes. At least three are needed to tolerate the loss of one.</param>
 /// <param name="spareNodes">The number of additional nodes that can be added to the group later.</param>
-public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0) : RedisTopologyResource(name, RedisMode.Raft)
+public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0)
+    : RedisTopologyResource(name, RedisMode.Raft), ICustomCommands, ICustomLiveProfile, ICustomPublishing
 {
     /// <summary>Gets the parameter that holds the generated secret that the nodes use to authenticate to each other.</summary>
     public ParameterResource? SecretParameter { get; internal set; }
@@ -31,9 +32,9 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string Icon => "PeopleTeam";
 
-    internal override LiveProfile LiveProfile { get; } = new RaftLiveProfile();
+    LiveProfile ICustomLiveProfile.LiveProfile { get; } = new RaftLiveProfile();
 
-    internal override NodeTable NodeTable { get; } = new RaftTable();
+    NodeTable ICustomCommands.NodeTable { get; } = new RaftTable();
 
     internal override RoleNames RoleNames { get; } = new("leader", "follower");
 
@@ -41,7 +42,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     /// Gets the dashboard command that transfers leadership. The CLI also accepts the name <c>fail-over</c>, as it does for the other
     /// topologies.
     /// </summary>
-    internal override FailoverCommand Failover { get; } =
+    FailoverCommand ICustomCommands.Failover { get; } =
         new("transfer-leader", "Transfer leader", "follows the new leader", "No writes are lost.");
 
     internal override string BusEndpointName => "raft";
@@ -68,7 +69,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override string PartitionWarning => "Without a quorum, the node can't serve reads or writes.";
 
-    internal override Func<RunningTopology, IRedisNodeResource, bool, CancellationToken, Task<ExecuteCommandResult>> SelfPartition =>
+    Func<RunningTopology, IRedisNodeResource, bool, CancellationToken, Task<ExecuteCommandResult>> ICustomCommands.SelfPartition =>
         RaftCommands.SetPartitionedAsync;
 
     internal override bool ReplicatesOverBus => true;
@@ -96,7 +97,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
         (configuration with { ClientRules = RaftConfiguration.ClientRules })
             .BuildServerConfig(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
 
-    internal override NodeScript GetScript(IRedisNodeResource node) => new("raft.sh") { ResizeParts = ["raft-resize.sh"] };
+    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) => new("raft.sh") { ResizeParts = ["raft-resize.sh"] };
 
     /// <summary>
     /// Returns whether any node is uninitialized and must be told to join the group, even if other nodes are down. Initialized nodes rejoin
@@ -115,12 +116,12 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override IReadOnlyDictionary<string, string> GetStatistics(NodeDescription node) => RaftStatus.GetStatistics(node);
 
-    internal override void AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
+    void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
         MembershipCommands.AddToGroup(builder, topology);
         RaftCommands.AddToGroup(builder, topology);
     }
 
-    internal override void AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology) =>
+    void ICustomCommands.AddNodeCommands(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology) =>
         MembershipCommands.AddToNode(node, topology);
 }

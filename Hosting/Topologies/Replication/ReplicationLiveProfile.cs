@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Dashboard.LivePage;
 
 namespace RedisTopologies.Hosting.Topologies.Replication;
 
@@ -7,7 +7,7 @@ internal sealed class ReplicationLiveProfile : LiveProfile
 {
     public override string Tagline => "Asynchronous replication, manual failover";
 
-    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
+    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Partition
         ? $" because the partitioned {target} kept accepting them, and discarded them when an operator made it a replica of the new master"
         : base.ExplainLoss(fault, target);
 }

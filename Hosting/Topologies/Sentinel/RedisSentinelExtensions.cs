@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Model;
+using RedisTopologies.Hosting.Topologies.Registration;
 
 namespace Aspire.Hosting;
 

@@ -1,11 +1,10 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.LivePage;
+using RedisTopologies.Hosting.Dashboard.Commands;
+using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Topologies.Sentinel;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -14,7 +13,8 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="name">The name of the resource.</param>
 /// <param name="replicas">The number of replicas.</param>
 /// <param name="sentinels">The number of sentinels. A majority must agree before a replica is promoted.</param>
-public sealed class RedisSentinelResource(string name, int replicas, int sentinels) : RedisTopologyResource(name, RedisMode.Sentinel)
+public sealed class RedisSentinelResource(string name, int replicas, int sentinels)
+    : RedisTopologyResource(name, RedisMode.Sentinel), ICustomCommands, ICustomLiveProfile, ICustomPublishing
 {
     /// <summary>The name that the sentinels use for the monitored master. This matches the name in the Redis documentation.</summary>
     public const string DefaultServiceName = "mymaster";
@@ -29,9 +29,9 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override string Icon => "DatabaseSearch";
 
-    internal override LiveProfile LiveProfile { get; } = new SentinelLiveProfile();
+    LiveProfile ICustomLiveProfile.LiveProfile { get; } = new SentinelLiveProfile();
 
-    internal override NodeTable NodeTable { get; } = new SentinelTable();
+    NodeTable ICustomCommands.NodeTable { get; } = new SentinelTable();
 
     /// <summary>Always false, because sentinels track only one port per server and would direct non-TLS clients to the TLS port.</summary>
     internal override bool SupportsMixedTls => false;
@@ -46,9 +46,9 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
         ? SentinelConfiguration.Create(configuration)
         : configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));
 
-    internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
+    ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    internal override NodeScript GetScript(IRedisNodeResource node) =>
+    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
         (node.IsSentinel ? new NodeScript("sentinel.sh") : new(NodeScript.Replication, "watched.sh")) with
         {
             ResizeParts = node.IsSentinel ? ["sentinel-resize.sh"] : [NodeScript.ReplicationResize, "watched-resize.sh"],

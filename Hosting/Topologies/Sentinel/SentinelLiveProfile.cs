@@ -1,6 +1,6 @@
 using RedisLib;
-using RedisTopologies.Hosting.LivePage;
-using RedisTopologies.Hosting.Observation;
+using RedisTopologies.Hosting.Control.Observation;
+using RedisTopologies.Hosting.Dashboard.LivePage;
 
 namespace RedisTopologies.Hosting.Topologies.Sentinel;
 
@@ -29,7 +29,7 @@ internal sealed class SentinelLiveProfile : LiveProfile
         return new NodeReport("sentinel", IsPrimary: false, detail) { Follows = name, IsLinkUp = !isDown };
     }
 
-    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Isolate
+    public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Partition
         ? $" because the partitioned {target} kept accepting them, and the sentinels promoted a replica that didn't have them"
         : base.ExplainLoss(fault, target);
 }

@@ -1,7 +1,7 @@
 using RedisTopologies.Hosting.Drills.CommandLine;
-using RedisTopologies.Hosting.Handles;
-using RedisTopologies.Hosting.Model;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Topologies.Registration;
+using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Aspire.Hosting;
 

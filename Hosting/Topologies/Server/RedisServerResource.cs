@@ -1,13 +1,13 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Publishing.Azure;
+using RedisTopologies.Hosting.Publishing;
 
 namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>Represents a standalone Redis server. Clients see it as a master with no replicas.</summary>
 /// <param name="name">The name of the resource.</param>
-public class RedisServerResource(string name) : RedisTopologyResource(name, RedisMode.MasterReplica)
+public class RedisServerResource(string name) : RedisTopologyResource(name, RedisMode.MasterReplica), ICustomPublishing
 {
     internal override TopologyShape DeclaredShape { get; } = new(DataNodes: 1, Sentinels: 0, Masters: 1, HasBus: false);
 
@@ -28,5 +28,5 @@ public class RedisServerResource(string name) : RedisTopologyResource(name, Redi
         configuration.BuildServerConfig(
             text => configuration.AddPersistence(text).AddText("repl-diskless-sync-delay", configuration.IsRelayed ? "0" : null));
 
-    internal override ManagedRedis ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
+    ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 }

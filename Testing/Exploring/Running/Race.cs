@@ -88,7 +88,7 @@ internal sealed class Race(IReadOnlyList<Actor> actors, RunContext context)
         var chosen = ready.First(actor => actor.Index == choice.Actor);
         var needsCommand = choice.IsFault && _turns.IsGated(chosen);
         var canFailOver = remainingFaults > (choice.IsFault && !needsCommand ? 1 : 0)
-            && context.Options.Faults.HasFlag(ExplorerFaults.Failover);
+            && context.Options.Faults.HasFlag(ExplorerFaults.LossyFailover);
         Choice? Choose() => needsCommand ? schedule.ChooseFault([.. _turns.Stepper.GetFaults(chosen)]) : choice;
         var step = _turns.Take(chosen, Choose, canFailOver ? Steps.Count + 1 : null)!;
         Steps.Add(step);

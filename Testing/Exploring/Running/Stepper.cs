@@ -111,14 +111,14 @@ internal sealed class Stepper(RunContext context, Action<long, Footprint> pauseU
             faults.AddRange(expiresAt is null ? [] : [With(ExplorerFaults.Eviction, index + 1)]);
         }
 
-        return faults.Concat(Enumerable.Range(1, _beforeWrites.Count).Select(count => With(ExplorerFaults.Failover, count)));
+        return faults.Concat(Enumerable.Range(1, _beforeWrites.Count).Select(count => With(ExplorerFaults.LossyFailover, count)));
     }
 
     /// <summary>Injects a fault that loses data before a command runs, and returns a description of the loss.</summary>
     private string? ChangeData(Connection connection, Choice choice, Footprint footprint)
     {
-        footprint.IsGlobal = choice.Fault is ExplorerFaults.Expiration or ExplorerFaults.Eviction or ExplorerFaults.Failover;
-        if (choice.Fault == ExplorerFaults.Failover)
+        footprint.IsGlobal = choice.Fault is ExplorerFaults.Expiration or ExplorerFaults.Eviction or ExplorerFaults.LossyFailover;
+        if (choice.Fault == ExplorerFaults.LossyFailover)
         {
             var undone = _beforeWrites[^choice.Variant..];
             _beforeWrites.Clear();

@@ -19,7 +19,7 @@ internal readonly record struct Choice(int Actor, ExplorerFaults Fault = Explore
         [ExplorerFaults.ErrorReply] = "error-reply",
         [ExplorerFaults.Expiration] = "expiration",
         [ExplorerFaults.Eviction] = "eviction",
-        [ExplorerFaults.Failover] = "failover",
+        [ExplorerFaults.LossyFailover] = "failover",
     };
 
     public bool IsFault => Fault != ExplorerFaults.None;

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Drills;
 using TestServers;
 

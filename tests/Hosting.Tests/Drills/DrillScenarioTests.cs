@@ -52,18 +52,13 @@ public sealed class DrillScenarioTests
     }
 
     [Fact]
-    public async Task A_cluster_survives_a_crash_and_the_replacement_of_a_node()
-    {
-        var report = await AssertRedisLibPassesAsync(
-            2,
-            builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>
-            {
-                (drill.Baseline, drill.OutageDuration) = (Shortest, 3 * Shortest);
-                drill.Scenarios = [DrillScenario.PrimaryCrash, DrillScenario.NodeReplacement];
-            }));
-
-        Assert.True(report.Results[0].Impact!.IsAffected, $"{report}");
-    }
+    public Task A_cluster_survives_a_crash_and_the_replacement_of_a_node() => AssertRedisLibPassesAsync(
+        2,
+        builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>
+        {
+            (drill.Baseline, drill.OutageDuration) = (Shortest, 3 * Shortest);
+            drill.Scenarios = [DrillScenario.PrimaryCrash, DrillScenario.NodeReplacement];
+        }));
 
     [Theory]
     [InlineData("impatient")]
@@ -109,7 +104,7 @@ public sealed class DrillScenarioTests
     private static IResourceBuilder<RedisTopologyResource> AddServer(IDistributedApplicationBuilder builder) =>
         builder.AddRedis("cache").WithFaultInjection().AsTopology();
 
-    private static async Task<DrillReport> AssertRedisLibPassesAsync(
+    private static async Task AssertRedisLibPassesAsync(
         int scenarios, Func<IDistributedApplicationBuilder, IResourceBuilder<RedisTopologyResource>> add)
     {
         await using var application = await RedisTopologies.Testing.TestApplication.StartAsync(
@@ -122,8 +117,13 @@ public sealed class DrillScenarioTests
 
         report.AssertPassed();
         Assert.Equal(scenarios, report.Results.Count);
+        Assert.Equal(scenarios, report.Scenarios.Count(scenario => scenario.Proof is not null));
+
+        // The traffic is independent evidence, because no client can hide these faults.
+        var disruptive = report.Results.Where(result => result.Scenario is "outage" or "slow-redis" or "primary-crash").ToArray();
+        Assert.NotEmpty(disruptive);
+        Assert.All(disruptive, result => Assert.True(result.Impact!.IsAffected, $"{result.Scenario} affected no write:\n{report}"));
         await cache.WaitUntilHealthyAsync();
-        return report;
     }
 
     private sealed class Harmless() : Scenario("harmless", "An outage whose injection is missing.")

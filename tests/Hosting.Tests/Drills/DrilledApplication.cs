@@ -1,6 +1,6 @@
 using Aspire.Hosting.Testing;
 using RedisTopologies;
-using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using TestServers;
 using KitApplication = RedisTopologies.Testing.TestApplication;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using RedisTopologies;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Runtime;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using TestServers;
 
 namespace Hosting.Tests.Drills;

@@ -1,7 +1,7 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace Hosting.Tests.Planning;
 

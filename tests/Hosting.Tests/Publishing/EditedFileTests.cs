@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Publishing;
 using TestServers;
 

@@ -23,7 +23,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task DisposeAsync() => await _list.DisposeAsync();
 
     [Fact]
-    public async Task An_isolated_master_loses_writes_and_the_failure_names_them()
+    public async Task A_partitioned_master_loses_writes_and_the_failure_names_them()
     {
         var master = await shared.Cache.PrimaryAsync();
 

@@ -20,7 +20,7 @@ public sealed class SampleTopologies : IAsyncLifetime, ICollectionFixture<Sample
     /// <summary>Gets a master with one replica.</summary>
     public TestTopology Cache => _application!.Topology("cache");
 
-    /// <summary>Gets a Raft group that takes about two to four seconds to replace an isolated leader.</summary>
+    /// <summary>Gets a Raft group that takes about two to four seconds to replace a partitioned leader.</summary>
     public TestTopology Raft => _application!.Topology("raft");
 
     public async Task InitializeAsync() => _application = await TestApplication.StartAsync(app =>

@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Planning.Files;
 
 namespace TestServers;
 
 /// <summary>Allocates free ports on the loopback address.</summary>
 /// <remarks>
 /// Test projects and AppHosts run concurrently, and a killed server must be able to reuse its port. Ports are therefore taken from blocks
-/// that this process reserves with the same lock files as the hosting package (<c>Hosting/Runtime/PortBlocks.cs</c>).
+/// that this process reserves with the same lock files as the hosting package (<c>Hosting/Planning/LocalMachine/PortBlocks.cs</c>).
 /// </remarks>
 public static class FreePorts
 {

@@ -1,6 +1,6 @@
 using RedisLib;
-using RedisTopologies.Hosting.Configuration;
-using RedisTopologies.Hosting.Files;
+using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Topologies.Cluster;
 
 namespace Hosting.Tests.Topologies.Cluster;

@@ -1,8 +1,7 @@
 using System.Net;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Files;
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Control.Statistics;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Hosting.Tests.Topologies.Raft;
@@ -18,7 +17,7 @@ public sealed class RaftContainerTests
         await using var application = await StartAsync();
         await application.RunAsync("cache-1", "SET", "key", "value");
 
-        await application.ExecuteAsync("cache-1", NodeCommands.Kill);
+        await application.ExecuteAsync("cache-1", CommandNames.Kill);
 
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value =>
             value!.StartsWith("2 of 3 up, leader ", StringComparison.Ordinal) && !value.Contains("cache-1", StringComparison.Ordinal));

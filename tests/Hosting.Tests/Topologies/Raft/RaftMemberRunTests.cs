@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Topologies.Raft;
 using static Hosting.Tests.Topologies.Raft.RaftTestHelpers;
 
@@ -61,7 +60,7 @@ public sealed class RaftMemberRunTests
     {
         await using var application = await StartAsync(spareNodes: 1);
         var dead = (await FollowersAsync(application))[0];
-        await application.ExecuteAsync(dead, NodeCommands.Kill);
+        await application.ExecuteAsync(dead, CommandNames.Kill);
         var other = (await FollowersAsync(application)).First(node => node != dead);
         Assert.Contains(
             "which is not a quorum",
@@ -114,7 +113,7 @@ public sealed class RaftMemberRunTests
         await using var application = await StartAsync();
         var follower = (await FollowersAsync(application))[0];
         var folder = application.Resource<RedisNodeProcessResource>(follower).WorkingDirectory;
-        await application.ExecuteAsync(follower, NodeCommands.Kill);
+        await application.ExecuteAsync(follower, CommandNames.Kill);
         Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Control.Statistics;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Topologies.Raft;
 using static Hosting.Tests.Topologies.Raft.RaftTestHelpers;
 
@@ -70,7 +70,7 @@ public sealed class RaftRunTests
         var killed = await LeaderAsync(application);
         await application.RunAsync(killed, "SET", "key", "value");
 
-        await application.ExecuteAsync(killed, NodeCommands.Kill);
+        await application.ExecuteAsync(killed, CommandNames.Kill);
 
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value =>
             value!.StartsWith("2 of 3 up, leader ", StringComparison.Ordinal) && !value.Contains(killed, StringComparison.Ordinal));
@@ -86,11 +86,11 @@ public sealed class RaftRunTests
     {
         await using var application = await StartAsync();
         var paused = await LeaderAsync(application);
-        await application.ExecuteAsync(paused, NodeCommands.Pause);
+        await application.ExecuteAsync(paused, CommandNames.Pause);
         await application.WaitForRoleAsync(paused, NodeStatus.PausedRole);
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value =>
             value!.StartsWith("2 of 3 up, leader ", StringComparison.Ordinal) && !value.Contains(paused, StringComparison.Ordinal));
-        await application.ExecuteAsync(paused, NodeCommands.Resume);
+        await application.ExecuteAsync(paused, CommandNames.Resume);
         await application.WaitForRoleAsync(paused, "follower");
     }
 
@@ -117,7 +117,7 @@ public sealed class RaftRunTests
         await using var application = await StartAsync();
         foreach (var follower in await FollowersAsync(application))
         {
-            await application.ExecuteAsync(follower, NodeCommands.Kill);
+            await application.ExecuteAsync(follower, CommandNames.Kill);
         }
 
         await application.WaitForAsync("cache", snapshot => snapshot.HealthStatus == HealthStatus.Unhealthy);

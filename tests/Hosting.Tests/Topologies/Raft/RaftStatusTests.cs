@@ -1,6 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Topologies.Raft;
 
 namespace Hosting.Tests.Topologies.Raft;

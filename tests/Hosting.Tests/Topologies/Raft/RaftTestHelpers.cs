@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Statistics;
+using RedisTopologies.Hosting.Control.Statistics;
 
 namespace Hosting.Tests.Topologies.Raft;
 

@@ -1,8 +1,8 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
-using RedisTopologies.Hosting.Commands;
-using RedisTopologies.Hosting.Dashboard;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using TestServers;
 
 namespace Hosting.Tests.Topologies.Replication;

@@ -1,0 +1,135 @@
+using Microsoft.Extensions.Logging;
+using RedisLib;
+using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Files;
+
+namespace RedisTopologies.Hosting.Control.Lifecycle;
+
+/// <summary>
+/// Tracks which node is the master and which nodes are in sync, so that a starting node replicates from the correct node.
+/// </summary>
+/// <remarks>The state is saved between runs if the data is persistent. Cluster and Raft nodes persist their own roles.</remarks>
+internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvider time)
+{
+    private readonly long _start = time.GetTimestamp();
+    private volatile ReplicationState _state =
+        new() { InSync = [.. plan.SavedState?.InSync ?? []], Current = [.. plan.SavedState?.Current ?? []] };
+    private int? _containerFormat = plan.SavedState?.ContainerFormat;
+    private bool _saveFailureLogged;
+
+    /// <summary>
+    /// Gets or sets the primary that persistent nodes reported when this run started. It can be more recent than the saved state.
+    /// </summary>
+    public string? MasterAtStart { get; set; }
+
+    /// <summary>
+    /// Gets the name of the last known master, or null if the nodes persist their own roles. If no master has been observed yet, this is
+    /// the master from the previous run, or the first node.
+    /// </summary>
+    public string? Master
+    {
+        get
+        {
+            if (plan.Resource.PersistsRoles)
+            {
+                return null;
+            }
+
+            var known = _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
+            return plan.Members.Any(node => node.Name == known) ? known : plan.Members[0].Name;
+        }
+    }
+
+    /// <summary>Gets the nodes that were last seen as a second master.</summary>
+    public IReadOnlySet<string> Diverged => _state.Diverged;
+
+    /// <summary>
+    /// Returns the master that a starting node should replicate immediately, discarding its own data, or null if there is none.
+    /// </summary>
+    /// <remarks>
+    /// Returns null in these cases:
+    /// <list type="bullet">
+    /// <item>The nodes persist their own roles.</item>
+    /// <item>The data is persistent and no master has been observed yet. The previous master may have lost its data.</item>
+    /// <item>The node was a second master in a topology without sentinels. Formation checks its writes and refuses to discard them.
+    /// Sentinels demote any second master, so with sentinels the node starts as a replica.</item>
+    /// </list>
+    /// </remarks>
+    public string? GetMasterToReplicate(string node) =>
+        (plan.Directory.IsPersistent && _state.Master is null) || (!plan.Resource.DemotesSecondMaster && _state.Diverged.Contains(node))
+            ? null
+            : Master;
+
+    /// <summary>
+    /// Records an observation of the topology, and returns it with addresses replaced by node names. Calls must be serialized and in
+    /// chronological order, but other threads can read the state concurrently.
+    /// </summary>
+    public TopologyDescription Record(TopologyDescription observed, IReadOnlyDictionary<RedisEndpoint, string> names)
+    {
+        var description = NodeStatus.ReplaceAddresses(plan.Resource.NeedsOperator ? SecondMasters.AddRemedy(observed) : observed, names);
+
+        // Record the RDB version only now that the nodes are running. An image that never started hasn't written any files.
+        if (plan.Decision.IsContainer)
+        {
+            _containerFormat = plan.Server?.Format;
+        }
+
+        if (description.Health == TopologyHealth.Healthy && plan.Membership.Resize is null)
+        {
+            plan.Membership.Masters = Math.Max(1, description.Masters.Count);
+        }
+
+        if (!plan.Resource.PersistsRoles)
+        {
+            _state = _state.Update(description, names, time.GetElapsedTime(_start));
+        }
+
+        return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
+    }
+
+    /// <summary>Saves the state for the next run if the data is persistent. A failure is logged, and the next call retries.</summary>
+    public void Save()
+    {
+        if (!plan.Directory.IsPersistent)
+        {
+            return;
+        }
+
+        try
+        {
+            plan.Directory.WriteState(new PersistedState(
+                plan.Name,
+                plan.Resource.Mode,
+                plan.Decision.IsContainer ? RedisRuntime.Container : RedisRuntime.Process,
+                plan.Nodes.ToDictionary(node => node.Name, node => plan.AssignedPorts[node.Name], StringComparer.Ordinal),
+                Master,
+                Sorted(_state.InSync))
+            {
+                Current = Sorted(_state.Current),
+                Members = plan.Membership.Members,
+                Departures = plan.Membership.RemovalCounts,
+                Declared = plan.Shape.Size,
+                Masters = plan.Membership.Masters,
+                Resize = plan.Membership.Resize,
+                ContainerFormat = _containerFormat,
+                RelayPort = plan.Resource.Settings.RelayPort is null ? plan.RelayPort : null,
+                FaultRelayPorts = plan.FaultRelayPorts,
+            });
+            _saveFailureLogged = false;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (!_saveFailureLogged)
+            {
+                HostingLog.NotKept(logger, plan.Name, plan.Directory.Path, failure.Message);
+            }
+
+            _saveFailureLogged = true;
+        }
+    }
+
+    /// <summary>Sorts node names so that the state file is rewritten only when its contents change.</summary>
+    private static IReadOnlyList<string> Sorted(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
+}

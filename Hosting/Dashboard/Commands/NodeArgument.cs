@@ -1,0 +1,31 @@
+using RedisTopologies.Hosting.Planning;
+
+namespace RedisTopologies.Hosting.Dashboard.Commands;
+
+/// <summary>Defines the optional command argument that selects a data node of a topology.</summary>
+internal static class NodeArgument
+{
+    private const string Name = "node";
+    private const string Automatic = "auto";
+
+    /// <summary>Creates the argument.</summary>
+    /// <param name="plan">The plan of the topology.</param>
+    /// <param name="label">The label of the argument.</param>
+    /// <param name="automatic">A description of the node that is selected by default.</param>
+    public static InteractionInput Create(TopologyPlan plan, string label, string automatic) => new()
+    {
+        Name = Name,
+        Label = label,
+        InputType = InputType.Choice,
+        Value = Automatic,
+        Options =
+        [
+            new(Automatic, automatic),
+            .. plan.DataNodes.Select(node => KeyValuePair.Create(node.Name, node.Name)),
+        ],
+    };
+
+    /// <summary>Returns the name of the selected node, or null if the command should choose.</summary>
+    public static string? GetValue(ExecuteCommandContext context) =>
+        context.Arguments.TryGetByName(Name, out var input) && input.Value is not (null or "" or Automatic) ? input.Value : null;
+}

@@ -1,0 +1,84 @@
+using RedisLib;
+using RedisTopologies.Hosting.Control;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Status;
+
+namespace RedisTopologies.Hosting.Dashboard.Commands;
+
+/// <summary>Adds the commands with which an operator replaces a partitioned master in a topology that has no automatic failover.</summary>
+internal static class OperatorCommands
+{
+    public const string ForceFailOver = "force-fail-over";
+    public const string Demote = "demote";
+
+    public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
+    {
+        if (!topology.Plan.Shape.HasReplicas)
+        {
+            return;
+        }
+
+        builder.AddCommand(ForceFailOver, "Force failover", context => ForceFailOverAsync(context, topology), new CommandOptions
+        {
+            Description = "Promotes a replica without involving the master. Use it when the master is partitioned or isn't responding.",
+            ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost, "
+                + "and so will all writes that the old master accepts until you demote it.",
+            IconName = "Warning",
+            Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
+            UpdateState = TopologyCommands.WhenRunning,
+        });
+    }
+
+    public static void AddToNode(IResourceBuilder<IRedisNodeResource> node, RunningTopology topology)
+    {
+        if (!topology.Plan.Shape.HasReplicas)
+        {
+            return;
+        }
+
+        node.AddCommand(Demote, "Demote to replica", context => DemoteAsync(context, topology, node.Resource), new CommandOptions
+        {
+            Description = "Makes this second master a replica of the current master and waits until it's synchronized.",
+            ConfirmationMessage = $"Demote {node.Resource.Name}? All writes that only this node has will be permanently lost.",
+            IconName = "ArrowDown",
+            UpdateState = context =>
+                IsSecondMaster(context.ResourceSnapshot) ? NodeCommands.WhenRunning(context) : ResourceCommandState.Hidden,
+        });
+    }
+
+    private static bool IsSecondMaster(CustomResourceSnapshot snapshot) =>
+        NodeCommands.GetProperty(snapshot, NodeStatus.ProblemProperty)?.EndsWith(SecondMasters.Remedy, StringComparison.Ordinal) == true;
+
+    private static async Task<ExecuteCommandResult> ForceFailOverAsync(ExecuteCommandContext context, RunningTopology topology)
+    {
+        var controller = topology.Controller;
+        var node = NodeArgument.GetValue(context);
+        try
+        {
+            var result = await controller.ForceFailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
+            var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
+            return CommandResults.Success(
+                $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated. If {before} is still running, it "
+                + $"accepts writes as a second master until you run '{Demote}' on it.");
+        }
+        catch (RedisException exception)
+        {
+            return CommandResults.Failure(controller.ReplaceAddresses(exception.Message));
+        }
+    }
+
+    private static async Task<ExecuteCommandResult> DemoteAsync(
+        ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
+    {
+        var controller = topology.Controller;
+        try
+        {
+            await controller.DemoteAsync(node.Name, context.CancellationToken).ConfigureAwait(false);
+            return CommandResults.Success($"{node.Name} is a replica and is synchronized with the master");
+        }
+        catch (RedisException exception)
+        {
+            return CommandResults.Failure(controller.ReplaceAddresses(exception.Message));
+        }
+    }
+}

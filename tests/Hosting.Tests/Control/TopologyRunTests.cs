@@ -1,0 +1,170 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RedisLib;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Dashboard.Commands;
+using TestServers;
+
+namespace Hosting.Tests.Control;
+
+/// <summary>Tests topologies that run real servers under the Aspire orchestrator.</summary>
+public sealed class TopologyRunTests
+{
+    public static TheoryData<RedisMode, string> Modes => new()
+    {
+        { RedisMode.MasterReplica, "3 of 3 up, master cache-1" },
+        { RedisMode.Sentinel, "6 of 6 up, master cache-1" },
+        { RedisMode.Cluster, "6 of 6 up, masters cache-1, cache-2, cache-3" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task The_failover_command_completes_after_the_roles_have_changed(RedisMode mode, string summary)
+    {
+        Assert.NotEmpty(summary);
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
+        var before = await MastersAsync(application);
+        var result = await application.ExecuteAsync("cache", "fail-over");
+        var after = await MastersAsync(application);
+        Assert.Single(after.Except(before));
+        Assert.Contains(after.Except(before).Single(), result.Message, StringComparison.Ordinal);
+        Assert.Equal("replica", await application.PropertyAsync(before.Except(after).Single(), NodeStatus.RoleProperty));
+        await application.WaitUntilHealthyAsync("cache");
+    }
+
+    [Fact]
+    public async Task The_promote_command_promotes_a_replica_and_rejects_a_master()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.ExecuteAsync("cache-3", "fail-over-to-this");
+        Assert.Equal(["cache-3"], await MastersAsync(application));
+        var rejected = await application.TryExecuteAsync("cache-3", "fail-over-to-this");
+        Assert.False(rejected.Success);
+        Message.Names(rejected.Message, "cache-3", "can't be promoted");
+    }
+
+    [Fact]
+    public async Task The_failover_command_replaces_a_killed_master_when_there_are_no_sentinels()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.ExecuteAsync("cache-1", CommandNames.Kill);
+        var broken = await application.Notifications.WaitForResourceAsync(
+            "cache", update => update.Snapshot.HealthStatus == HealthStatus.Unhealthy, application.Deadline);
+        var command = application.Resource<RedisTopologyResource>("cache").Annotations
+            .OfType<ResourceCommandAnnotation>().Single(command => command.Name == "fail-over");
+
+        Assert.Equal(ResourceCommandState.Enabled, command.UpdateState(
+            new UpdateCommandStateContext { ResourceSnapshot = broken.Snapshot, Services = application.Services }));
+        await application.ExecuteAsync("cache", "fail-over");
+
+        Assert.DoesNotContain("cache-1", await MastersAsync(application));
+    }
+
+    [Theory]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task A_killed_master_is_replaced_and_comes_back_as_a_replica(RedisMode mode)
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
+        await TestTopologies.AssertKilledMasterRejoinsAsync(application, mode);
+    }
+
+    [Fact]
+    public async Task A_restarted_replica_follows_the_current_master()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.ExecuteAsync("cache-3", KnownResourceCommands.StopCommand);
+        await application.WaitForRoleAsync("cache-3", NodeStatus.UnresponsiveRole);
+        await application.ExecuteAsync("cache-2", "fail-over-to-this");
+        await application.ExecuteAsync("cache-3", KnownResourceCommands.StartCommand);
+        await application.WaitForPropertyAsync("cache-3", "redis.master", master => master == "cache-2");
+        await application.WaitUntilHealthyAsync("cache");
+    }
+
+    [Fact]
+    public async Task A_master_that_is_restarted_quickly_still_has_its_data()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.RunAsync("cache-1", "SET", "key", "value");
+        await application.ExecuteAsync("cache-1", KnownResourceCommands.RestartCommand);
+        await application.WaitForRoleAsync("cache-1", "master");
+        await Eventually.Is(async () => (await application.RunAsync("cache-1", "GET", "key")).AsString() == "value");
+        await Eventually.Is(async () => (await application.RunAsync("cache-2", "GET", "key")).AsString() == "value");
+    }
+
+    [Fact]
+    public async Task Writes_to_the_old_master_after_a_manual_promotion_survive_its_restart()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        var promoted = application.Resource<IRedisNodeResource>("cache-2").GetEndpoint("tcp");
+        await application.RunAsync("cache-2", "REPLICAOF", "NO", "ONE");
+        await application.RunAsync("cache-3", "REPLICAOF", promoted.Host, promoted.Port);
+        await application.RunAsync("cache-1", "SET", "key", "dear");
+        await application.WaitForPropertyAsync(
+            "cache-1",
+            NodeStatus.ProblemProperty,
+            value => value?.Contains("so does cache-2", StringComparison.Ordinal) == true);
+        await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
+        await application.WaitForRoleAsync("cache-1", NodeStatus.UnresponsiveRole);
+        await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
+        await application.WaitForRoleAsync("cache-1", "master");
+        Assert.Equal("dear", (await application.RunAsync("cache-1", "GET", "key")).AsString());
+    }
+
+    [Fact]
+    public async Task A_paused_node_is_unresponsive_until_it_is_resumed()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.ExecuteAsync("cache-2", CommandNames.Pause);
+        await application.WaitForRoleAsync("cache-2", NodeStatus.PausedRole);
+        await application.ExecuteAsync("cache-2", CommandNames.Resume);
+        await application.WaitForRoleAsync("cache-2", "replica");
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
+    public async Task A_topology_whose_nodes_are_all_restarted_is_healthy_again(RedisMode mode, string summary)
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
+        await application.ExecuteAsync("cache", TopologyCommands.RestartAll);
+        Assert.Equal(summary, await application.PropertyAsync("cache", NodeStatus.TopologyProperty));
+    }
+
+    [Fact]
+    public async Task A_topology_whose_nodes_are_all_stopped_is_stopped_and_can_be_started()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.Sentinel));
+        await application.ExecuteAsync("cache", TopologyCommands.StopAll);
+        var stopped = await application.WaitForStateAsync("cache", "Stopped");
+        Assert.Equal(
+            [TopologyCommands.StartAll, KnownResourceCommands.StartCommand],
+            stopped.Commands.Where(command => command.State == ResourceCommandState.Enabled).Select(command => command.Name));
+        await application.ExecuteAsync("cache", TopologyCommands.StartAll);
+        await application.WaitUntilHealthyAsync("cache");
+        Assert.Equal(KnownResourceStates.Running, await application.StateAsync("cache"));
+    }
+
+    [Fact]
+    public async Task A_killed_node_keeps_its_URL_and_is_shown_as_unresponsive()
+    {
+        await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
+        await application.ExecuteAsync("cache-3", CommandNames.Kill);
+        var address = application.Resource<IRedisNodeResource>("cache-3").GetEndpoint("tcp");
+        await application.WaitForAsync("cache-3", snapshot => snapshot.Urls.Any(url =>
+            !url.IsInactive && url.DisplayProperties.DisplayName == $"not answering {address.Host}:{address.Port}"));
+    }
+
+    internal static async Task<IReadOnlyList<string>> MastersAsync(TestApplication application)
+    {
+        var masters = new List<string>();
+        foreach (var node in application.Resource<RedisTopologyResource>("cache").DataNodes)
+        {
+            if (await application.PropertyAsync(node.Name, NodeStatus.RoleProperty) == "master")
+            {
+                masters.Add(node.Name);
+            }
+        }
+
+        return masters;
+    }
+}
