@@ -17,8 +17,15 @@ internal static class CommandDocument
 
         RaftNode reports its version as Redis 8.8. For commands and options that exist in Redis 7.0, replies match Redis 7.0.15 byte for
         byte. Newer commands and options match Redis 8.8, or Valkey 9.1 if they exist only in Valkey. The tests in
-        `tests/Conformance.Tests` verify this compatibility. The following sections list the intentional differences and the
-        [missing commands and options](#missing-commands-and-options).
+        `tests/Conformance.Tests` verify this compatibility.
+
+        For a command's syntax and complexity, run `COMMAND DOCS name` or see the
+        [Redis documentation](https://redis.io/docs/latest/commands/).
+
+        """;
+
+    private const string ParsingDifferences =
+        """
 
         ## Protocol parsing differences
 
@@ -41,20 +48,33 @@ internal static class CommandDocument
     public static string Generate(CommandTable table)
     {
         var text = new StringBuilder(Introduction);
+        var commands = table.All.OrderBy(command => command.Name, StringComparer.Ordinal).ToList();
+        WriteSupported(text, commands.Where(command => !IsRaftCommand(command)));
+        WriteRaftCommands(text, commands.Where(IsRaftCommand));
         WriteMissing(text);
-        WriteDifferences(text, table);
-        foreach (var group in table.All.GroupBy(command => command.Group!.Name).OrderBy(group => group.Key, StringComparer.Ordinal))
-        {
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $"\n## {Title(group.Key)}\n\n| Command | Since | Complexity | Description |\n| --- | --- | --- | --- |\n");
-            foreach (var command in group.OrderBy(command => command.Name, StringComparer.Ordinal))
-            {
-                WriteRows(text, command);
-            }
-        }
+        WriteDifferences(text, commands);
+        return text.Append(ParsingDifferences).ToString();
+    }
 
-        return text.ToString();
+    private static void WriteSupported(StringBuilder text, IEnumerable<Command> commands)
+    {
+        text.Append("\n## Supported commands\n\nSubcommands are in parentheses.\n\n| Group | Commands |\n| --- | --- |\n");
+        foreach (var group in commands.GroupBy(command => command.Group!.Name).OrderBy(group => group.Key, StringComparer.Ordinal))
+        {
+            text.Append(CultureInfo.InvariantCulture, $"| {Title(group.Key)} | {string.Join(", ", group.Select(ListWithSubcommands))} |\n");
+        }
+    }
+
+    private static void WriteRaftCommands(StringBuilder text, IEnumerable<Command> commands)
+    {
+        text.Append("\n## Raft commands\n\n")
+            .Append("Redis doesn't have these commands. For their usage, see [Raft groups](raft.md#commands).\n\n")
+            .Append("| Command | Description |\n| --- | --- |\n");
+        foreach (var command in commands)
+        {
+            var syntax = $"{GetName(command)} {command.Arguments}".TrimEnd();
+            text.Append(CultureInfo.InvariantCulture, $"| {Code(syntax)} | {Escape(command.Summary)} |\n");
+        }
     }
 
     private static void WriteMissing(StringBuilder text)
@@ -68,34 +88,26 @@ internal static class CommandDocument
         }
     }
 
-    private static void WriteDifferences(StringBuilder text, CommandTable table)
+    private static void WriteDifferences(StringBuilder text, IEnumerable<Command> commands)
     {
         text.Append("\n## Differences from redis-server\n\n");
-        foreach (var command in table.All.SelectMany(WithSubcommands)
+        foreach (var difference in commands.SelectMany(WithSubcommands)
             .Where(command => command.Difference is not null)
-            .OrderBy(command => command.Name, StringComparer.Ordinal))
+            .OrderBy(command => command.Name, StringComparer.Ordinal)
+            .GroupBy(command => command.Difference, GetName))
         {
-            text.Append(CultureInfo.InvariantCulture, $"- `{GetName(command)}`: {command.Difference}\n");
+            text.Append(CultureInfo.InvariantCulture, $"- {string.Join(", ", difference.Select(Code))}: {difference.Key}\n");
         }
     }
 
-    private static void WriteRows(StringBuilder text, Command command)
+    private static string ListWithSubcommands(Command command)
     {
-        if (command.Subcommands.Count == 0 || command.Arity == -1)
-        {
-            WriteRow(text, command);
-        }
-
-        foreach (var subcommand in command.Subcommands.OrderBy(subcommand => subcommand.Name, StringComparer.Ordinal))
-        {
-            WriteRow(text, subcommand);
-        }
+        var name = Code(GetName(command));
+        var subcommands = command.Subcommands.Select(subcommand => GetName(subcommand).Split(' ')[^1]).Order(StringComparer.Ordinal);
+        return command.Subcommands.Count == 0 ? name : $"{name} ({string.Join(", ", subcommands.Select(Code))})";
     }
 
-    private static void WriteRow(StringBuilder text, Command command) => text.Append(
-        CultureInfo.InvariantCulture,
-        $"| {Code($"{GetName(command)} {command.Arguments}".TrimEnd())} | {command.Since} | {Escape(command.Complexity)} "
-        + $"| {Escape(command.Summary)} |\n");
+    private static bool IsRaftCommand(Command command) => command.Name.StartsWith("raft.", StringComparison.Ordinal);
 
     private static IEnumerable<Command> WithSubcommands(Command command) => command.Subcommands.Prepend(command);
 

@@ -16,6 +16,18 @@ public sealed class CommandDocumentTests
             "docs/reference/commands.md is stale: dotnet run --project RaftNode -- --document-commands > docs/reference/commands.md");
     }
 
+    [Theory]
+    [InlineData("| Transactions | `DISCARD`, `EXEC`, `MULTI`, `UNWATCH`, `WATCH` |")]
+    [InlineData("`SLOWLOG` (`GET`, `HELP`, `LEN`, `RESET`)")]
+    [InlineData(@"| `RAFT.PROXY (YES \| ONCE \| NO)` |")]
+    [InlineData("- `FUNCTION KILL`, `SCRIPT KILL`: ")]
+    public void The_command_reference_lists_names_raft_syntax_and_shared_differences(string expected)
+    {
+        using var server = RedisServer.Create(CommandDocument.Setup, TimeProvider.System, NullLogger.Instance);
+
+        Assert.Contains(expected, CommandDocument.Generate(server.Commands), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_argument_syntax_of_every_command_can_be_parsed()
     {

@@ -17,7 +17,7 @@ internal static class ReplicationDefinitions
         Complexity = "O(1)",
         Arguments = "numreplicas:integer timeout:integer",
         Categories = AclCategories.Connection, Tips = ["request_policy:all_shards", "response_policy:agg_min"],
-        Difference = "in a Raft group, a node is counted once it has persisted the write to disk.",
+        Difference = "In a Raft group, a node is counted once it has persisted the write to disk.",
     };
 
     /// <summary>Defines the ROLE command. Its reply is built with <see cref="MasterRole"/> or <see cref="ReplicaRole"/>.</summary>

@@ -27,7 +27,7 @@ internal readonly record struct WaitAofRequest(bool NeedsLocal, long Replicas, l
             Since = "7.2.0", Complexity = "O(1)",
             Arguments = "numlocal:integer numreplicas:integer timeout:integer",
             Categories = AclCategories.Connection, Tips = ["request_policy:all_shards", "response_policy:agg_min"],
-            Difference = "a standalone server also waits for the earlier writes of other connections. "
+            Difference = "A standalone server also waits for the earlier writes of other connections. "
                 + "In a Raft group, the Raft log takes the place of the append-only file.",
         };
 
