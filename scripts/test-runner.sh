@@ -48,6 +48,12 @@ run_projects() {
 # in_parallel FUNCTION FUNCTION: runs two functions at once. They are joined in a pipeline, because background jobs would ignore Ctrl+C.
 in_parallel() { { "$1" >&3 3>&- | "$2" 3>&-; } 3>&1 || record failed "$1 or $2 stopped early, so some tests didn't run"; }
 
+# Deletes $results, after copying the .trx files to the directory $kept_results if that variable isn't empty.
+remove_results() {
+  [ -z "$kept_results" ] || { mkdir -p "$kept_results" && find "$results" -maxdepth 1 -name '*.trx' -exec cp {} "$kept_results" \;; }
+  rm -rf "$results"
+}
+
 print_coverage() {
   printf '\n'
   find "$results" -name '*.cobertura.xml' -exec scripts/coverage.sh RaftNode.Engine RedisLib RedisLib.Resp -- {} + | grep . ||

@@ -12,7 +12,7 @@ internal sealed record FailoverSettings(
     IReadOnlyList<RedisMode> Modes, IReadOnlyList<Fault> Faults, IReadOnlyList<Client> Clients, Through Through, int Rounds,
     int RequestsPerSecond)
 {
-    private const string Usage = "expected --mode master-replica|sentinel|cluster|raft --fault kill|pause|isolate|long-partition "
+    private const string Usage = "expected --mode master-replica|sentinel|cluster|raft --fault kill|pause|partition|long-partition "
         + "--client redislib|stackexchange|both|nearcache --through api|library|cache --rounds N --rate N --parallel N --seconds N.";
 
     private const int MaxParallelRounds = 16;
@@ -44,6 +44,7 @@ internal sealed record FailoverSettings(
             {
                 "--mode" when ModeNames.TryParse(value, out var mode) => settings with { Modes = [mode] },
                 "--fault" when value == "long-partition" => settings with { Faults = [Fault.LongPartition] },
+                "--fault" when value == "isolate" => settings with { Faults = [Fault.Partition] },
                 "--fault" when Enum.TryParse<Fault>(value, ignoreCase: true, out var fault) => settings with { Faults = [fault] },
                 "--client" when value == "both" => settings with { Clients = Both },
                 "--client" when Enum.TryParse<Client>(value, ignoreCase: true, out var client) => settings with { Clients = [client] },
@@ -56,14 +57,14 @@ internal sealed record FailoverSettings(
             };
         }
 
-        if (settings.Faults is [Fault.Isolate or Fault.LongPartition])
+        if (settings.Faults is [Fault.Partition or Fault.LongPartition])
         {
             return GetPartitionError(settings) is { } error ? throw new FormatException(error) : settings;
         }
 
         if (settings.Duration is not null)
         {
-            throw new FormatException("--seconds requires --fault isolate or --fault long-partition.");
+            throw new FormatException("--seconds requires --fault partition or --fault long-partition.");
         }
 
         if (settings.Clients is [Client.NearCache])
@@ -79,12 +80,12 @@ internal sealed record FailoverSettings(
     {
         { Clients: [Client.NearCache] } or { Through: Through.Cache } =>
             "The partition benchmarks call the client libraries directly. Remove --client nearcache and --through cache.",
-        { Faults: [Fault.Isolate], RequestsPerSecond: > IsolationRound.MaxRate } =>
-            $"--fault isolate requires a --rate of at most {IsolationRound.MaxRate}.",
-        { Faults: [Fault.Isolate], Duration.TotalSeconds: < IsolationRound.MinSeconds } =>
-            $"--fault isolate requires --seconds of at least {IsolationRound.MinSeconds}.",
+        { Faults: [Fault.Partition], RequestsPerSecond: > PartitionRound.MaxRate } =>
+            $"--fault partition requires a --rate of at most {PartitionRound.MaxRate}.",
+        { Faults: [Fault.Partition], Duration.TotalSeconds: < PartitionRound.MinSeconds } =>
+            $"--fault partition requires --seconds of at least {PartitionRound.MinSeconds}.",
         { Faults: [Fault.LongPartition], Modes: [RedisMode.Cluster or RedisMode.Raft] } =>
-            "--fault long-partition requires --mode master-replica or sentinel, in which an isolated master keeps accepting writes.",
+            "--fault long-partition requires --mode master-replica or sentinel, in which a partitioned master keeps accepting writes.",
         _ => null,
     };
 
@@ -104,7 +105,7 @@ internal enum Fault
     Pause,
 
     /// <summary>Partitions the master from its peers while clients can still reach it, and counts the lost writes.</summary>
-    Isolate,
+    Partition,
 
     /// <summary>Partitions the master for a long time under load, and measures the memory use of the fault relay.</summary>
     LongPartition,

@@ -14,9 +14,9 @@ catch (FormatException exception)
     return 2;
 }
 
-if (settings.Faults is [Fault.Isolate])
+if (settings.Faults is [Fault.Partition])
 {
-    return await IsolationBenchmark.RunAsync(settings);
+    return await PartitionBenchmark.RunAsync(settings);
 }
 
 if (settings.Faults is [Fault.LongPartition])

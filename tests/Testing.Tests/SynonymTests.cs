@@ -11,6 +11,7 @@ public sealed class SynonymTests
     [Theory]
     [InlineData(typeof(FaultRunner), nameof(FaultRunner.DeposedMasters), nameof(FaultRunner.DeposedPrimaries))]
     [InlineData(typeof(Fault), nameof(Fault.IsolatePrimary), nameof(Fault.PartitionPrimary))]
+    [InlineData(typeof(ExplorerFaults), nameof(ExplorerFaults.Failover), nameof(ExplorerFaults.LossyFailover))]
     [InlineData(typeof(TestNode), nameof(TestNode.CutOffAsync), nameof(TestNode.PartitionAsync))]
     [InlineData(typeof(TestNode), nameof(TestNode.IsMaster), nameof(TestNode.IsPrimary))]
     [InlineData(typeof(TestTopology), nameof(TestTopology.Masters), nameof(TestTopology.Primaries))]
@@ -28,7 +29,7 @@ public sealed class SynonymTests
     }
 
     [Fact]
-    public void Both_names_of_a_partition_create_the_same_fault_with_its_released_description()
+    public void Both_names_of_a_partition_create_the_same_fault()
     {
         var duration = TimeSpan.FromSeconds(3);
 

@@ -4,8 +4,8 @@ namespace Tidy.Tests;
 
 /// <summary>Detects dependency cycles between sibling directories.</summary>
 /// <remarks>
-/// The dependencies come from the using directives. Those of Hosting come from its compiled types instead, because its public types are in
-/// namespaces that need no directive.
+/// The dependencies come from the using directives. For Hosting, whose public types need no directive, they also come from the compiled
+/// types. Those alone wouldn't show a constant that the compiler has inlined.
 /// </remarks>
 public sealed partial class DependencyCycleTests
 {
@@ -23,7 +23,7 @@ public sealed partial class DependencyCycleTests
         Assert.True(cycles.Count == 0, $"These directories have circular dependencies:\n{string.Join('\n', cycles)}");
     }
 
-    private static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)
+    internal static HashSet<string> Reachable(ILookup<string, string> uses, string folder, HashSet<string> found)
     {
         foreach (var next in uses[folder].Where(found.Add))
         {
@@ -34,7 +34,8 @@ public sealed partial class DependencyCycleTests
     }
 
     private static IEnumerable<(string[] Source, string[] Target)> ReadDirectives() =>
-        from file in Repository.ProductCode.Except(Repository.CSharp("Hosting/"))
+        from file in Repository.ProductCode
+        where !HostingLayerTests.HasException(file)
         from directive in UsingDirective().Matches(Repository.Read(file))
         let source = file.Replace("RaftNode/Engine/", "RaftNode/", StringComparison.Ordinal).Split('/')[..^1]
         select (source, directive.Groups["folder"].Value.Split('.'));

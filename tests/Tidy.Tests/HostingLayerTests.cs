@@ -45,7 +45,9 @@ public sealed partial class HostingLayerTests
     public void Every_exception_is_still_needed() =>
         Assert.All(Exceptions, exception => Assert.Contains(CompiledDependencies.OfHosting, use => Covers(exception, use)));
 
-    private static bool Reaches(string from, string to) => from == to || Arrows[from].Any(next => Reaches(next, to));
+    internal static bool HasException(string file) => Exceptions.Any(exception => exception.Type == Path.GetFileName(file).Split('.')[0]);
+
+    private static bool Reaches(string from, string to) => from == to || DependencyCycleTests.Reachable(Arrows, from, []).Contains(to);
 
     private static bool Covers((string Type, string Target) exception, (SourceType From, SourceType To) use) =>
         use.From.Name == exception.Type && $"{use.To}/".StartsWith($"{exception.Target}/", StringComparison.Ordinal);

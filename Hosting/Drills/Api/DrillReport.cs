@@ -123,6 +123,7 @@ public sealed record DrillResult(string Resource, string Scenario, DrillOutcome 
 {
     /// <summary>
     /// Gets the seconds from the end of the fault until the resource recovered or, if it didn't, until the drill stopped waiting.
+    /// A recovery time is a lower bound, because periodic work could have succeeded before its next attempt.
     /// </summary>
     public int? Seconds { get; init; }
 

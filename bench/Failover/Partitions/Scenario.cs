@@ -1,6 +1,6 @@
 namespace Failover.Partitions;
 
-/// <summary>Identifies one writer of the isolation benchmark, which is one row of its results.</summary>
+/// <summary>Identifies one writer of the partition benchmark, which is one row of its results.</summary>
 /// <param name="Deployment">The topology.</param>
 /// <param name="Client">The client library.</param>
 /// <param name="Waits">Whether the client waits for one replica to acknowledge each write.</param>

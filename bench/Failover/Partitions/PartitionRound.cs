@@ -5,12 +5,12 @@ using RedisTopologies.Testing;
 
 namespace Failover.Partitions;
 
-/// <summary>Isolates the primary of a topology once, while several independent writers use it.</summary>
+/// <summary>Partitions the primary of a topology once, while several independent writers use it.</summary>
 /// <remarks>
-/// Each writer has its own client, list and check. The checks start together and isolate the same node, so their faults merge into one.
+/// Each writer has its own client, list and check. The checks start together and partition the same node, so their faults merge into one.
 /// The first check ends the partition and acts as the operator of a master-replica topology.
 /// </remarks>
-internal sealed class IsolationRound(TestTopology topology, IReadOnlyList<Scenario> scenarios, int number, TimeSpan duration, int rate)
+internal sealed class PartitionRound(TestTopology topology, IReadOnlyList<Scenario> scenarios, int number, TimeSpan duration, int rate)
 {
     /// <summary>The highest rate in writes per second, which corresponds to the checker's shortest interval.</summary>
     public const int MaxRate = 1000;

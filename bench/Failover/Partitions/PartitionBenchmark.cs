@@ -4,8 +4,8 @@ using RedisTopologies.Testing;
 
 namespace Failover.Partitions;
 
-/// <summary>Repeatedly isolates the primary of each topology, and reports the writes that each client loses with each remedy.</summary>
-internal static class IsolationBenchmark
+/// <summary>Repeatedly partitions the primary of each topology, and reports the writes that each client loses with each remedy.</summary>
+internal static class PartitionBenchmark
 {
     /// <summary>The default number of topologies under test at a time. It is chosen for a machine with two cores.</summary>
     private const int DefaultParallelism = 4;
@@ -39,7 +39,7 @@ internal static class IsolationBenchmark
         // Start with Sentinel, whose rounds take the longest.
         var deployments = scenarios.GroupBy(scenario => scenario.Deployment).OrderBy(one => one.Key.Mode != RedisMode.Sentinel).ToList();
         Console.WriteLine($"""
-            Isolating the primary for {duration.TotalSeconds} s, {settings.Rounds} rounds per topology.
+            Partitioning the primary for {duration.TotalSeconds} s, {settings.Rounds} rounds per topology.
             Each writer sends up to {settings.RequestsPerSecond} RPUSH commands a second through its own client, key and check.
             Shared: the writers of a round (each client, with and without WAIT) use the same shard and experience the same partition.
             min-replicas-to-write is a server setting, so it has separate servers and rounds. The remedy "Both" adds WAIT to it.
@@ -50,8 +50,8 @@ internal static class IsolationBenchmark
         ThreadPool.SetMinThreads(MinThreads, MinThreads);
         var start = Stopwatch.GetTimestamp();
         await using var application = await TestApplication.StartAsync(builder => deployments.ForEach(one => one.Key.AddTo(builder)));
-        var summary = new IsolationSummary(scenarios);
-        IsolationSummary.PrintRoundHeader();
+        var summary = new PartitionSummary(scenarios);
+        PartitionSummary.PrintRoundHeader();
         await Parallel.ForEachAsync(deployments, new ParallelOptions { MaxDegreeOfParallelism = parallelism }, async (writers, _) =>
         {
             var topology = application.Topology(writers.Key.Name);
@@ -59,7 +59,7 @@ internal static class IsolationBenchmark
             {
                 var roundStart = Stopwatch.GetTimestamp();
                 await using var stalls = new StallMonitor();
-                var results = await new IsolationRound(topology, [.. writers], number, duration, settings.RequestsPerSecond).RunAsync();
+                var results = await new PartitionRound(topology, [.. writers], number, duration, settings.RequestsPerSecond).RunAsync();
                 summary.AddAndPrintRound(results, Stopwatch.GetElapsedTime(roundStart), stalls.Longest);
             }
         });

@@ -2,8 +2,8 @@ using RedisTopologies;
 
 namespace Failover.Partitions;
 
-/// <summary>Prints each round of the isolation benchmark, and aggregates all rounds into Markdown tables.</summary>
-internal sealed class IsolationSummary(IReadOnlyList<Scenario> scenarios)
+/// <summary>Prints each round of the partition benchmark, and aggregates all rounds into Markdown tables.</summary>
+internal sealed class PartitionSummary(IReadOnlyList<Scenario> scenarios)
 {
     private readonly Lock _lock = new();
     private readonly List<WriterResult> _results = [];
