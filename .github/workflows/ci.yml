@@ -108,3 +108,8 @@ jobs:
         env:
           FILTER: Duration!=Long
         run: dotnet test tests/Simulation.Tests -c Release --no-build --filter "$FILTER"
+
+      - name: Run a drill
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        timeout-minutes: 10
+        run: dotnet test tests/Hosting.Tests -c Release --no-build --filter PortableDrillTests -- RunConfiguration.TreatNoTestsAsError=true
