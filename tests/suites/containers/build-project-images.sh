@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Builds container images from the projects' Dockerfiles.
-#   tests/suites/containers/build-project-images.sh PROJECT...      for example, RaftNode is tagged raftnode-test:local
+#   tests/suites/containers/build-project-images.sh [--bases-only] PROJECT...      for example, RaftNode is tagged raftnode-test:local
 # The base images are built from Debian packages and the local .NET SDK, so nothing is pulled from a registry.
+# --bases-only builds only the base images. SDK_IMAGE and BASE_IMAGE override their names.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
 
-sdk=dotnet-test-sdk:10.0
-base=dotnet-test-base:bookworm
+sdk=${SDK_IMAGE:-dotnet-test-sdk:10.0}
+base=${BASE_IMAGE:-dotnet-test-base:bookworm}
 runtime=linux-$(uname -m | sed -e s/x86_64/x64/ -e s/aarch64/arm64/)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -58,6 +59,10 @@ END
 }
 
 make_base
+if [ "${1-}" = --bases-only ]; then
+  make_sdk "${@:2}"
+  exit
+fi
 make_sdk "$@"
 for project; do
   image=${project,,}-test:local

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Builds the RaftNode image from its Dockerfile and checks that the container responds, becomes healthy, runs as a non-root user, serves
 # metrics, saves its data on shutdown and loads it again on restart.
+#   check-raftnode-image.sh [IMAGE]    checks an existing image instead of building one
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
 
-image=raftnode-test:local
+image=${1:-raftnode-test:local}
 container=raftnode-test-$$
 
 clean_up() {
@@ -31,7 +32,11 @@ check() {
   printf 'RaftNode in a container: %s\n' "$what"
 }
 
-run() { docker run --detach --name "$container" --publish 127.0.0.1::6379 --publish 127.0.0.1::9180 --volume "$container:/data" "$image" "$@" >/dev/null; }
+run() {
+  docker run --pull never --detach --name "$container" --publish 127.0.0.1::6379 --publish 127.0.0.1::9180 --volume "$container:/data" \
+    "$image" "$@" >/dev/null
+}
+
 port() { docker port "$container" "$1" | head -n 1 | sed 's/.*://'; }
 ask() { [ "$(redis-cli -p "$(port 6379)" "${@:2}")" = "$1" ]; }
 is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$container")" = healthy ]; }
@@ -40,7 +45,7 @@ has_metrics() { curl --fail --silent "http://127.0.0.1:$(port 9180)/metrics" | g
 has_ended_well() { [ "$(docker inspect --format '{{.State.ExitCode}}' "$container")" = 0 ]; }
 has_saved() { docker logs "$container" 2>&1 | grep --quiet 'DB saved on disk'; }
 
-tests/suites/containers/build-project-images.sh RaftNode
+[ $# -gt 0 ] || tests/suites/containers/build-project-images.sh RaftNode
 
 run
 check 'it replies to PING' ask PONG PING

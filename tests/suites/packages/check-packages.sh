@@ -6,6 +6,7 @@
 # topology. The packages are also installed into a solution that restricts its package sources and manages versions centrally. Finally, the
 # examples are built with this repository's last commit as a Git submodule.
 #   tests/suites/packages/check-packages.sh [ASPIRE_VERSION...]      the default is all supported versions
+# To test existing packages instead of the source code, set PACKAGE_DIRECTORY (an absolute path) and PACKAGE_VERSION.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
@@ -24,13 +25,19 @@ work=$(mktemp -d)
 feed=$work/feed
 # Use a unique version, because NuGet would otherwise reuse the cached packages from an earlier run.
 version=0.0.1-check$(date +%s)
+if [ -n "${PACKAGE_DIRECTORY-}" ]; then
+  # An existing version might already be cached, so use an empty cache instead.
+  feed=$PACKAGE_DIRECTORY version=$PACKAGE_VERSION
+  export NUGET_PACKAGES=$work/cache
+fi
+cache=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 program=
 
 clean_up() {
   end_program
   for package in "$feed"/*.nupkg; do
     package=$(basename "${package,,}" ".$version.nupkg")
-    rm -rf "${NUGET_PACKAGES:-$HOME/.nuget/packages}/$package/$version"
+    rm -rf "${cache:?}/$package/$version"
   done
   rm -rf "$work"
 }
@@ -269,7 +276,17 @@ PROJECT
 # add_package PROJECT PACKAGE
 add_package() { dotnet add "$1" package "$2" --prerelease >"$work/log" 2>&1 || fail "$name: failed: $(tail -n 20 "$work/log")"; }
 
-scripts/pack.sh "$feed" "$version"
+# Checks that the solutions installed every package, and that none came from another source with the same name and version.
+check_installed() {
+  local package installed
+  for package in "$feed"/*.nupkg; do
+    installed=$(find "$work/tools" "$cache" -iname "${package##*/}" -print -quit)
+    cmp --silent "$package" "$installed" || fail "No check installed $package."
+  done
+  printf 'Every package was installed from %s\n' "$feed"
+}
+
+[ -n "${PACKAGE_DIRECTORY-}" ] || scripts/pack.sh "$feed" "$version"
 port=$(free_port)
 check_dependencies
 
@@ -303,6 +320,9 @@ for aspire in "$@"; do
   check_solution "$work/$aspire"
   ASPIRE_CLIENT_VERSION=$tools tests/suites/packages/check-upgrade.sh "$feed" "$version" "$aspire"
 done
+
+check_installed
+[ -z "${PACKAGE_DIRECTORY-}" ] || exit 0
 
 name='This repository as a submodule'
 folder=$work/submodule
