@@ -2,7 +2,7 @@
 
 k() { kubectl --namespace "$namespace" "$@"; }
 
-# Creates or updates the namespace. It enforces the Pod Security level in POD_SECURITY, which defaults to restricted.
+# Creates or updates the namespace. It enforces the restricted Pod Security level.
 create_namespace() {
   if kubectl get namespace "$namespace" 2>/dev/null | grep -q Terminating; then
     kubectl wait --for delete "namespace/$namespace" --timeout "${timeout_seconds}s" >/dev/null
@@ -10,7 +10,7 @@ create_namespace() {
   kubectl apply -f - >/dev/null <<END
 apiVersion: v1
 kind: Namespace
-metadata: { name: $namespace, labels: { pod-security.kubernetes.io/enforce: ${POD_SECURITY:-restricted} } }
+metadata: { name: $namespace, labels: { pod-security.kubernetes.io/enforce: restricted } }
 END
 }
 
