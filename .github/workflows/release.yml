@@ -32,7 +32,6 @@ jobs:
       - run: scripts/release/check-source.sh "$GITHUB_REF_NAME"
       - run: scripts/check-forwarder.sh
       - run: scripts/release/build-packages.sh
-      - run: scripts/release/check-reproducible.sh
       - run: scripts/release/try-packages.sh
 
       - uses: actions/upload-artifact@v4

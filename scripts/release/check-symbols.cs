@@ -1,4 +1,5 @@
-// Checks that a debugger can find the symbols and the source of the packages' assemblies. Run it from the repository root:
+// Checks that the packages' assemblies were compiled in deterministic mode, and that a debugger can find their symbols and source.
+// Run it from the repository root:
 //   dotnet run --file scripts/release/check-symbols.cs -- PACKAGE_DIRECTORY COMMIT
 #:property PublishAot=false
 
@@ -8,7 +9,7 @@ using System.Reflection.PortableExecutable;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 
-// A reproducible build replaces the repository's path with this one.
+// ContinuousIntegrationBuild replaces the repository's path with this one.
 const string SourceRoot = "/_/";
 
 // The Portable PDB specification defines these kinds of custom debug information.
@@ -35,6 +36,11 @@ foreach (var (name, content) in ReadFiles("*.nupkg", ".dll"))
 {
     using var assembly = new PEReader(content);
     assemblies++;
+    if (!assembly.ReadDebugDirectory().Any(entry => entry.Type == DebugDirectoryEntryType.Reproducible))
+    {
+        errors.Add($"{name}: The compiler wasn't in deterministic mode. Check the project's Deterministic property.");
+    }
+
     if (!assembly.ReadDebugDirectory().Any(entry =>
         entry.Type == DebugDirectoryEntryType.CodeView && symbolIds.Contains(assembly.ReadCodeViewDebugDirectoryData(entry).Guid)))
     {
