@@ -23,5 +23,17 @@ foreach (var redis in topologies)
     api.WithReference(redis).WaitFor(redis);
 }
 
+// One app on a single server, with and without the fix. A drill starts both and compares them. They aren't published.
+if (SampleSettings.IsCacheEnabled(builder))
+{
+    var cache = builder.AddRedis("cache").WithFaultInjection().WithSampleDefaults().WithDrill(SampleDrills.BrowseStores);
+    var store = AddStore("store").WithReference(cache);
+    var resilient = AddStore("store-resilient").WithReference(cache).WithEnvironment("Resilience", "true");
+    cache.WithDrillComparison(store, resilient, "builder.AddRedisResilience();");
+}
+
 // Sample only: prints the status in the terminal. In your own AppHost, call builder.Build().Run() instead.
 return await SampleHost.RunAsync(builder);
+
+IResourceBuilder<ProjectResource> AddStore(string name) =>
+    builder.AddProject<Projects.Storefront>(name).WithHttpEndpoint().WithExplicitStart();

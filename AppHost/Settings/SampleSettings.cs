@@ -6,6 +6,9 @@ internal static class SampleSettings
     /// <summary>The resource name of the optional standalone server, which is enabled by the <c>RaftNode</c> setting.</summary>
     public const string SingleServer = "raft-node";
 
+    /// <summary>The resource name of the storefronts' server.</summary>
+    public const string Cache = "cache";
+
     /// <summary>The topology that serves the API routes that don't name one, if it starts.</summary>
     private const string Preferred = "sentinel";
 
@@ -29,6 +32,17 @@ internal static class SampleSettings
             Environment.Exit(StartupError.ExitCode);
             throw;
         }
+    }
+
+    /// <summary>Determines whether to add the storefronts and their server. A list of topologies starts only those topologies.</summary>
+    public static bool IsCacheEnabled(IDistributedApplicationBuilder builder) =>
+        builder.ExecutionContext.IsRunMode && TopologySection.ReadEnabled(builder.Configuration).Length == 0;
+
+    /// <summary>Applies the <c>Topologies:Defaults</c> section, which <see cref="Apply"/> has validated, to a single server.</summary>
+    public static IResourceBuilder<RedisResource> WithSampleDefaults(this IResourceBuilder<RedisResource> redis)
+    {
+        redis.AsTopology().WithConfiguration(redis.ApplicationBuilder.Configuration.GetSection($"Topologies:{redis.Resource.Name}"));
+        return redis;
     }
 
     private static List<Entry> ConfigureTopologies(IResourceBuilder<RedisResource>[] declared, IResourceBuilder<ProjectResource> api)

@@ -34,16 +34,20 @@ internal sealed class TopologySection
                 + $"{SampleSettings.SingleServer}, or the Defaults section for all topologies.");
         }
 
-        // In appsettings.json, the list can also be an array.
-        var enabled = configuration.GetSection(EnabledPath);
-        _enabled =
-            [.. enabled.AsEnumerable().SelectMany(item => item.Value?.Split([',', ';', ' '], StringSplitOptions.RemoveEmptyEntries) ?? [])];
+        _enabled = ReadEnabled(configuration);
         if (_enabled.Except(names, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
         {
             throw new DistributedApplicationException(
-                $"{enabled.Path}: '{unknown}' isn't a known topology. Choose from {string.Join(", ", names)}.");
+                $"{EnabledPath}: '{unknown}' isn't a known topology. Choose from {string.Join(", ", names)}.");
         }
     }
+
+    /// <summary>Returns the names in the <see cref="EnabledPath"/> setting, which can also be an array in appsettings.json.</summary>
+    public static string[] ReadEnabled(IConfiguration configuration) =>
+    [
+        .. configuration.GetSection(EnabledPath).AsEnumerable()
+            .SelectMany(item => item.Value?.Split([',', ';', ' '], StringSplitOptions.RemoveEmptyEntries) ?? []),
+    ];
 
     public bool IsEnabled(string name) => _enabled.Length == 0 || _enabled.Contains(name, StringComparer.OrdinalIgnoreCase);
 
@@ -70,7 +74,7 @@ internal sealed class TopologySection
         }
     }
 
-    /// <summary>Enables fault injection and the redis-cli REPL, and applies a topology's configuration section.</summary>
+    /// <summary>Enables fault injection, drills and the redis-cli REPL, and applies a topology's configuration section.</summary>
     public void Configure(IResourceBuilder<RedisTopologyResource> topology)
     {
         if (topology.Resource is RedisRaftResource group)
@@ -85,7 +89,8 @@ internal sealed class TopologySection
             topology.PublishWithMonitoring(isEnabled ? null : monitoring);
         }
 
-        topology.WithFaultInjection().WithConfiguration(GetSettings(topology.Resource.Name)).WithRepl();
+        topology.WithFaultInjection().WithConfiguration(GetSettings(topology.Resource.Name)).WithRepl()
+            .WithDrill(drill => SampleDrills.WriteAndRead(drill, topology.Resource.Name));
     }
 
     /// <summary>

@@ -26,6 +26,9 @@ internal sealed class StatusReporter(
     /// <summary>The display name of the URL with which each topology links to the live page.</summary>
     private const string LivePageLink = "Live view";
 
+    /// <summary>The property that a topology has while it's being drilled.</summary>
+    private const string DrillProperty = "drill.progress";
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         lifetime.ApplicationStopping.Register(() => Output.WriteLine("Shutting down"));
@@ -37,7 +40,8 @@ internal sealed class StatusReporter(
         var byError = model.Resources.OfType<RedisTopologyResource>()
             .ToLookup(topology => topology.StartProblem, topology => topology.Name, StringComparer.Ordinal);
         var topologies = byError[null];
-        var projects = model.Resources.OfType<ProjectResource>().ToArray();
+        var projects = model.Resources.OfType<ProjectResource>().Where(one => !one.HasAnnotationOfType<ExplicitStartupAnnotation>())
+            .ToArray();
         foreach (var project in projects)
         {
             _ = ReportExitAsync(project, stoppingToken);
@@ -61,7 +65,8 @@ internal sealed class StatusReporter(
             Output.WriteLine($"{LivePageLink}: {livePage}");
         }
 
-        Output.WriteLine($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
+        var ready = string.Join(", ", topologies.Except([SampleSettings.Cache]));
+        Output.WriteLine($"Ready: {ready} ({elapsed.TotalSeconds:0.0} s from start)");
     }
 
     /// <summary>
@@ -70,7 +75,11 @@ internal sealed class StatusReporter(
     /// </summary>
     private async Task ReportExitAsync(ProjectResource project, CancellationToken cancellationToken)
     {
-        await notifications.WaitForResourceAsync(project.Name, KnownResourceStates.TerminalStates, cancellationToken);
+        // A drill restarts the project, and reports any crash itself.
+        await notifications.WaitForResourceAsync(
+            project.Name,
+            change => KnownResourceStates.TerminalStates.Contains(change.Snapshot.State?.Text) && !IsDrillRunning(),
+            cancellationToken);
         if (!cancellationToken.IsCancellationRequested)
         {
             Output.WriteError(
@@ -100,8 +109,13 @@ internal sealed class StatusReporter(
             : last;
     }
 
-    private string? FindLivePage() => model.Resources.OfType<RedisTopologyResource>()
-        .SelectMany(topology => notifications.TryGetCurrentState(topology.Name, out var current) ? current.Snapshot.Urls : [])
+    private IEnumerable<CustomResourceSnapshot> GetTopologyStates() => model.Resources.OfType<RedisTopologyResource>()
+        .Select(topology => notifications.TryGetCurrentState(topology.Name, out var current) ? current.Snapshot : null)
+        .OfType<CustomResourceSnapshot>();
+
+    private bool IsDrillRunning() => GetTopologyStates().SelectMany(state => state.Properties).Any(one => one.Name == DrillProperty);
+
+    private string? FindLivePage() => GetTopologyStates().SelectMany(state => state.Urls)
         .FirstOrDefault(url => url.DisplayProperties.DisplayName == LivePageLink)?.Url;
 
     private static DateTimeOffset GetStartTime()

@@ -26,6 +26,10 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
     /// <summary>Gets the apps that the running or last drill began with.</summary>
     public IReadOnlyList<DrilledApp> Apps { get; private set; } = [];
 
+    /// <summary>Gets the apps that each drill compares, or null if there are none.</summary>
+    public DrillComparison? Comparison { get; } =
+        topology.Resource.Annotations.OfType<DrillAnnotation>().LastOrDefault(one => one.Comparison is not null)?.Comparison;
+
     public bool IsRunning => _running is not null;
 
     /// <summary>Gets the report of the running or last drill, or null if there has been none.</summary>
@@ -104,5 +108,5 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
     }
 }
 
-/// <summary>Holds a callback that configures the drills of a topology.</summary>
-internal sealed record DrillAnnotation(Action<DrillOptions> Configure) : IResourceAnnotation;
+/// <summary>Holds a callback that configures the drills of a topology, and any comparison that the callback sets.</summary>
+internal sealed record DrillAnnotation(Action<DrillOptions> Configure, DrillComparison? Comparison = null) : IResourceAnnotation;

@@ -13,7 +13,7 @@ public sealed class LivePageExperimentTests
         await using var appHost = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
-        await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await Expect(page.Locator("#experiment-skips")).ToBeEmptyAsync();
 
         await page.ClickAsync("#run");
@@ -26,7 +26,7 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");
         await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("sentinels promoted");
-        await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await browser.AssertNoErrorsOrViolationsAsync();
 
         appHost.Signal(Signals.Terminate);
@@ -45,7 +45,7 @@ public sealed class LivePageExperimentTests
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
         var preview = page.Locator("#experiment-skips");
-        await Expect(page.Locator(".topology .pill.success")).ToHaveCountAsync(4);
+        await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await Expect(preview).ToContainTextAsync("will skip 1 topology");
         await Expect(preview.Locator("[data-skip=sentinel]")).ToContainTextAsync("fault injection is off");
 

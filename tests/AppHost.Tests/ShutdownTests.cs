@@ -12,10 +12,10 @@ namespace AppHost.Tests;
 public sealed class ShutdownTests
 {
     /// <summary>
-    /// The total number of servers: three for master-replica, six for Sentinel (including three sentinels), six for Cluster and three for
-    /// Raft.
+    /// The total number of servers: three for master-replica, six for Sentinel (including three sentinels), six for Cluster, three for
+    /// Raft and one for the storefronts.
     /// </summary>
-    private const int Servers = 18;
+    private const int Servers = 19;
 
     [Theory]
     [InlineData(Signals.HangUp)]

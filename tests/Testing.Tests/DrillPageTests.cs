@@ -31,6 +31,7 @@ public sealed class DrillPageTests
         var cell = page.Locator("td[data-scenario=demoted-primary] button");
         var selection = page.GetByRole(AriaRole.Region, new() { Name = "Selected result" });
 
+        await page.GetByRole(AriaRole.Button, new() { Name = "Options" }).ClickAsync();
         await page.GetByLabel("Requests").FillAsync("/orders, /<i>missing</i>");
         await page.GetByLabel("Scenarios").SelectOptionAsync("demoted-primary");
         await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
@@ -49,6 +50,7 @@ public sealed class DrillPageTests
         await Expect(selection).ToBeVisibleAsync();
 
         await browser.OpenAsync(new Uri(link.Url));
+        await page.GetByRole(AriaRole.Button, new() { Name = "Options" }).ClickAsync();
         await page.GetByLabel("Requests").FillAsync("<b>orders</b>");
         await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
         await Expect(page.Locator("#drill-error")).ToContainTextAsync("'<b>orders</b>' isn't a request");

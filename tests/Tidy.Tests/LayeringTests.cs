@@ -21,7 +21,8 @@ public sealed class LayeringTests
         ["StartupHook"] = [],
         ["Hosting"] = ["RedisLib", "RaftNode", "StartupHook"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],
-        ["AppHost"] = ["Hosting", "ApiService", "RaftNode"],
+        ["Storefront"] = ["Resilience"],
+        ["AppHost"] = ["Hosting", "ApiService", "Storefront", "RaftNode"],
         ["RaftNode.Engine"] = ["RedisLib.Resp"],
         ["RaftNode"] = ["RaftNode.Engine"],
     };

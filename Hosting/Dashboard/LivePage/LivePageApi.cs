@@ -21,7 +21,11 @@ internal sealed class LivePageApi : IAsyncDisposable
         _commands = new PageCommands(topologies, services);
         _drills = new PageDrills(drills);
         _feed = new StateFeed(topologies, _drills, services.Time);
-        _experiments = new ExperimentSlot(topologies, services.Time, () => _feed.Streams > 0);
+
+        // A single server can never take part in an experiment, so it doesn't count as skipped next to topologies that can.
+        RunningTopology[] replicated =
+            [.. topologies.Where(one => one.Resource is not { IsResizable: false, DeclaredShape.DataNodes: 1 })];
+        _experiments = new ExperimentSlot(replicated.Length > 0 ? replicated : topologies, services.Time, () => _feed.Streams > 0);
     }
 
     public async Task HandleAsync(HttpContext context)

@@ -9,17 +9,21 @@ namespace RedisTopologies.Hosting.Dashboard.LivePage;
 /// <param name="Effect">What a drill does to the apps and the data.</param>
 /// <param name="Selections">The names of the sets and scenarios that can be run.</param>
 /// <param name="Report">The report of the running or last drill, or null if there has been none.</param>
-internal sealed record DrillView(string Name, string Effect, IEnumerable<string> Selections, DrillReport? Report);
+/// <param name="Comparison">The apps that a drill compares, or null if there are none.</param>
+internal sealed record DrillView(
+    string Name, string Effect, IEnumerable<string> Selections, DrillReport? Report, DrillComparison? Comparison);
 
 /// <summary>Starts, cancels and shows drills. A drill continues when the page is closed, like one that a command has started.</summary>
 internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
 {
+    /// <summary>Returns the drills. The page selects the first one, so those with a comparison come first.</summary>
     public DrillView[] GetViews() =>
     [
         .. from slot in slots
            where slot.Topology.Resource.Settings.FaultInjection
+           orderby slot.Comparison is null
            let selections = DrillScenario.Selections.Select(one => one.Key)
-           select new DrillView(slot.Topology.Name, DrillCommands.DescribeEffect(slot), selections, slot.Report),
+           select new DrillView(slot.Topology.Name, DrillCommands.DescribeEffect(slot), selections, slot.Report, slot.Comparison),
     ];
 
     public async Task<ApiResponse> StartAsync(string name, DrillArguments arguments)

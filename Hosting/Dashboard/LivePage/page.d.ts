@@ -55,7 +55,8 @@ interface RunView extends TimelineView {
   downtime: number;
 }
 
-type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport };
+type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport; comparison?: DrillComparison };
+type DrillComparison = { original: string; changed: string; change: string };
 type DrillOutcome = 'pending' | 'running' | 'passed' | 'failed' | 'exited' | 'inconclusive';
 type DrillCause = { id: string; title: string; advice: string; code?: string };
 type DrillFinding = { cause: string; state: string; evidence: string[]; isAccepted: boolean };
@@ -71,6 +72,7 @@ interface DrillReport {
   scenarios: { name: string; description: string; skipReason?: string; proof?: string }[];
   resources: DrillResource[];
   results: DrillResult[];
+  comparison?: DrillComparison;
   causes: DrillCause[];
   recommendations?: string[];
   coverage: string[];
@@ -108,6 +110,7 @@ interface DrillRequestImpact {
   sent: number;
   failed: number;
   slow: number;
+  heldUp: number;
   baselineMilliseconds: number;
   medianMilliseconds: number;
   maxMilliseconds: number;

@@ -92,6 +92,8 @@ public sealed class DrillOptions
     /// <summary>Gets an error for each skipped request without which a pass would mislead, such as a sign-in.</summary>
     internal List<string> MissingSteps { get; } = [];
 
+    internal DrillComparison? Comparison { get; set; }
+
     internal bool DiscoversFirst => Discover ?? (IsStandalone && Requests.Count == 0 && Traffic is null);
 
     internal bool HasBudget => MaxErrors is not null || MaxLatency is not null || Budgets.Count > 0;

@@ -58,6 +58,9 @@ public sealed record DrillReport
     /// <summary>Gets one result for each resource and each scenario that wasn't skipped.</summary>
     public IReadOnlyList<DrillResult> Results { get; internal init; } = [];
 
+    /// <summary>Gets the two resources whose results are shown side by side, or <see langword="null"/> if there are none.</summary>
+    public DrillComparison? Comparison { get; internal init; }
+
     /// <summary>Gets the causes that the <see cref="Results"/> refer to.</summary>
     public IReadOnlyList<DrillCause> Causes { get; internal init; } = [];
 
@@ -90,6 +93,23 @@ public sealed record DrillReport
 
     /// <summary>Returns the report as text.</summary>
     public override string ToString() => $"{Summary}\n\n{ReportText.WriteDetails(this)}";
+}
+
+/// <summary>Identifies two versions of an app that a drill compares.</summary>
+public sealed class DrillComparison
+{
+    internal DrillComparison(string original, string changed, string change) => (Original, Changed, Change) = (original, changed, change);
+
+    /// <summary>Gets the name of the resource without the change.</summary>
+    public string Original { get; }
+
+    /// <summary>Gets the name of the resource with the change.</summary>
+    public string Changed { get; }
+
+    /// <summary>Gets the code or setting that <see cref="Changed"/> adds.</summary>
+    public string Change { get; }
+
+    internal IReadOnlyList<string> Apps => [Original, Changed];
 }
 
 /// <summary>Describes a scenario in a <see cref="DrillReport"/>.</summary>

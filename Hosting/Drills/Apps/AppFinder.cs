@@ -7,6 +7,7 @@ using RedisTopologies.Hosting.Drills.Timeline;
 namespace RedisTopologies.Hosting.Drills.Apps;
 
 /// <summary>Finds the apps of a drill: the running resources that reference the topology, and those that can receive requests.</summary>
+/// <remarks>The apps of a comparison are included even if they aren't running, and the drill starts them.</remarks>
 internal static class AppFinder
 {
     /// <summary>The timeout of a traffic callback, as <see cref="DrillOptions.Traffic"/> documents it.</summary>
@@ -25,16 +26,18 @@ internal static class AppFinder
         var services = topology.Services;
         await new OneTimeJobs(topology, options).WaitAsync([.. services.Model.Resources.Where(IsApp)], announce, cancellationToken)
             .ConfigureAwait(false);
+        var compared = options.Comparison?.Apps ?? [];
         Dictionary<IResource, IReadOnlySet<string>> references = [];
         foreach (var resource in services.Model.Resources.Where(IsApp).ToArray())
         {
-            if (await IsRunningAsync(services, resource, cancellationToken).ConfigureAwait(false))
+            if (compared.Contains(resource.Name) || await IsRunningAsync(services, resource, cancellationToken).ConfigureAwait(false))
             {
                 references[resource] = await services.GetReferencesAsync(resource, cancellationToken).ConfigureAwait(false);
             }
         }
 
         IResource[] users = [.. references.Where(one => topology.Plan.IsAmong(one.Value)).Select(one => one.Key)];
+        ValidateCompared(compared, users, topology.Name);
         IResource[] visible = [.. references.Keys.Where(resource => services.GetState(resource.Name) is not { IsHidden: true })];
         var requests = new RequestPlan([.. visible.Union(users)], users, appHostDirectory).Resolve(options, services.Time, warn);
         var frontEnds = visible.Where(resource => options.Discover != false && RequestPlan.GetOrigin(resource) is not null
@@ -90,6 +93,15 @@ internal static class AppFinder
         {
             throw new DistributedApplicationException(
                 $"'{unknown}' has a budget, but the drill doesn't send it. Its requests are {string.Join(", ", requests)}.");
+        }
+    }
+
+    private static void ValidateCompared(IEnumerable<string> compared, IResource[] users, string topology)
+    {
+        if (compared.Except(users.Select(user => user.Name)).FirstOrDefault() is { } name)
+        {
+            throw new DistributedApplicationException(
+                $"{name} can't be compared, because it isn't an app that references {topology}. Call WithReference on it.");
         }
     }
 

@@ -21,7 +21,8 @@ internal sealed class DrillSetup
                 : Environment.CurrentDirectory;
         var options = new DrillOptions();
         Configure(options);
-        Targets = [.. options.Requests.Select(one => one.Resource).OfType<string>().Select(FindResource)];
+        var named = options.Requests.Select(one => one.Resource).OfType<string>();
+        Targets = [.. named.Except(Slot.Comparison?.Apps ?? [], StringComparer.OrdinalIgnoreCase).Select(FindResource)];
         Validate(options);
     }
 
@@ -29,7 +30,7 @@ internal sealed class DrillSetup
 
     public DrillSlot Slot { get; }
 
-    /// <summary>Gets the resources that the listed requests name.</summary>
+    /// <summary>Gets the resources that the listed requests name, except the compared apps, which the drill starts itself.</summary>
     public IReadOnlyList<IResource> Targets { get; }
 
     /// <summary>Gets the names of the listed jobs. Those that the AppHost lists are included once the drill has begun.</summary>

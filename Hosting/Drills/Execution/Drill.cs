@@ -37,7 +37,8 @@ internal sealed class Drill
     public Drill(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, Action<string> announce)
     {
         Validate(topology.Plan, options);
-        var selected = DrillScenario.All.Prepend(DrillScenario.NoFault).Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
+        var order = options.Comparison is null ? DrillScenario.All.Prepend(DrillScenario.NoFault) : [];
+        var selected = order.Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
         var infos = Array.ConvertAll(
             selected, one => new DrillScenarioInfo(one.Name, one.Description, one.Definition.GetSkipReason(topology.Plan)));
         (_options, _scenarios) = (options, [.. selected.Where((_, index) => infos[index].SkipReason is null)]);

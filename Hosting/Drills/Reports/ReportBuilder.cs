@@ -43,6 +43,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
             Results = results,
+            Comparison = options.Comparison,
             HasBudget = options.HasBudget,
             Causes = [.. causes.GroupBy(cause => cause.Id, Merge, StringComparer.Ordinal)],
             Recommendations = [.. Recommendations.ForImpact(Apps, results)],

@@ -19,7 +19,7 @@ internal static class ReportFiles
     };
 
     private static readonly ReportPage Page =
-        new(["base.css", "drill.css"], ["dom.js", "drill-chart.js", "drill-view.js", "drill-report.js"]);
+        new(["base.css", "drill.css"], ["dom.js", "drill-chart.js", "drill-comparison.js", "drill-view.js", "drill-report.js"]);
 
     private static readonly string[] Extensions = ["html", "md", "junit.xml", "json"];
 

@@ -53,9 +53,11 @@ internal static class ReportText
 
     private static IEnumerable<ReportSection> GetResults(DrillReport report) =>
     [
+        .. report.Comparison is { } comparison ? [Compare(report, comparison)] : Array.Empty<ReportSection>(),
         .. report.Causes.Select(cause =>
             new ReportSection(cause.Title, [.. GetFindings(report, cause), ($"Fix: {cause.Advice}", [])], cause.Code)),
         new("Impact on users:", [.. report.Results.Where(result => result is { Findings: [], Impact.IsAffected: true })
+            .Where(result => report.Comparison?.Apps.Contains(result.Resource) != true)
             .Select(result => ($"{result.Resource}, {result.Scenario}:", result.Impact!.Summary))]),
         CreateSection("To reduce the impact:", report.Recommendations),
         CreateSection("Inconclusive:", GetUndecided(report, isUncovered: false)),
@@ -68,6 +70,16 @@ internal static class ReportText
             + Units.Count(cost.Bytes, "byte"))),
         CreateSection("Skipped:", report.Scenarios.Where(one => one.SkipReason is not null).Select(one => $"{one.Name}: {one.SkipReason}")),
     ];
+
+    private static ReportSection Compare(DrillReport report, DrillComparison comparison) => new(
+        $"{comparison.Original} compared with {comparison.Changed}, which adds {comparison.Change}",
+        [
+            .. from scenario in report.Scenarios
+               from app in comparison.Apps
+               from result in report.Results
+               where result.Scenario == scenario.Name && result.Resource == app && result.Impact is not null
+               select (Describe(result), result.Impact!.Summary),
+        ]);
 
     /// <summary>Returns the findings of a cause. Evidence that belongs to no finding says what the drill couldn't decide.</summary>
     private static IEnumerable<(string, string[])> GetFindings(DrillReport report, DrillCause cause) =>

@@ -30,6 +30,26 @@ public sealed class ReportFormatTests
     }
 
     [Fact]
+    public void A_comparison_names_the_change_and_lists_each_impact_once()
+    {
+        var report = new DrillReport
+        {
+            Comparison = new("api", "fixed", "Fix();"),
+            Scenarios = [new("outage", "Redis is down.", SkipReason: null)],
+            Results =
+            [
+                Passed with { Resource = "fixed", Impact = new() { Summary = ["Fast."] } },
+                Passed with { Impact = new() { IsAffected = true, Summary = ["Slow."] } },
+            ],
+        };
+
+        var sections = ReportText.GetSections(report).ToList();
+
+        Assert.EndsWith("Fix();", sections[0].Heading, StringComparison.Ordinal);
+        Assert.Equal(["Slow.", "Fast."], sections.SelectMany(section => section.Items).SelectMany(item => item.Details));
+    }
+
+    [Fact]
     public void The_text_of_users_stays_text()
     {
         var report = new DrillReport { Coverage = ["1. <b>a|b</b> [c](d) key:*\n# \0\e\ud800]]>"] };

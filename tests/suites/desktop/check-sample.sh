@@ -38,9 +38,10 @@ start() {
 
 call_page() { curl --silent --fail --no-buffer --header "Authorization: Bearer $token" "$page/api/$1" "${@:2}"; }
 
-read_state() { { call_page state --max-time 10 || true; } | sed -n '/^{"experiment"/{p;q}'; }
+# read_state KEY: prints the first message of the page's state that has the key.
+read_state() { { call_page state --max-time 10 || true; } | sed -n "/^{\"$1\"/{p;q}"; }
 
-has_finished() { read_state | tee /tmp/state | jq --exit-status '.experiment.state == "completed"' >/dev/null; }
+has_finished() { read_state experiment | tee /tmp/state | jq --exit-status '.experiment.state == "completed"' >/dev/null; }
 
 is_healthy() { curl --silent --fail --output /dev/null $api/health; }
 
@@ -55,6 +56,21 @@ check_experiment() {
   echo "Lost writes: $lost"
   jq --exit-status '.["master-replica"] > 0 and .sentinel > 0 and .cluster > 0 and .raft == 0' <<<"$lost" >/dev/null ||
     fail "Unexpected verdict: $(jq --compact-output '[.experiment.topologies[].explanation]' /tmp/state)"
+}
+
+# drill_matches FILTER: saves the report of the drill that the page selects, and tests it with a jq filter.
+drill_matches() { read_state drills | jq '.drills[0].report' | tee /tmp/drill | jq --exit-status "$1" >/dev/null; }
+
+# Sends the request of the page's "Run drill" button, and checks that an outage makes users wait for seconds only without the fix.
+check_comparison() {
+  local start=$SECONDS outage='[.results[] | select(.scenario == "outage" and .impact)]'
+  call_page drills/cache --json '{}' >/dev/null || fail "The drill didn't start."
+  wait_until 120 'The first result of the drill' drill_matches ".outcome != \"running\" or ($outage | length == 2)"
+  echo "After $((SECONDS - start)) seconds: $(jq --compact-output "$outage | map({(.resource): .impact.summary}) | add" /tmp/drill)"
+  drill_matches ".comparison and ($outage | map(.impact.requests[0] | .failed == 0 and .maxMilliseconds < 2000) == [false, true])" ||
+    fail "Unexpected comparison: $(jq --compact-output '[.summary, .warnings]' /tmp/drill)"
+  call_page drills/cache --request DELETE >/dev/null || fail "The drill couldn't be canceled."
+  wait_until 120 'The end of the drill' drill_matches '.outcome != "running"'
 }
 
 can_neighbor_connect() { ip netns exec neighbor timeout 2 bash -c "exec 3<>/dev/tcp/192.168.77.20/$1" 2>/dev/null; }
@@ -109,6 +125,7 @@ check_unreachable_address() {
 }
 
 start
+check_comparison
 for _ in $(seq "$experiments"); do check_experiment; done
 if [ "$NETWORK" = online ]; then
   check_neighbor

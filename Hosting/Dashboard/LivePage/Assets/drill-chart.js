@@ -4,7 +4,7 @@
 import { html, svg } from './dom.js';
 
 /** The height of each kind of lane, and the space above and below its values, in pixels. */
-const laneSizes = { request: 92, health: 28, work: 60, padding: 9 };
+const laneSizes = { request: 92, health: 28, work: 60, bars: 62, padding: 9 };
 
 /** The maximum number of intervals on the time axis. More labels would overlap on a phone. */
 const maxTimeIntervals = 8;
@@ -188,4 +188,26 @@ export function drawImpact(impact, costs) {
     drawImpactTable(impact, costs),
     hasWork && html('p', { class: 'muted' }, `Successful Redis commands and messages per second: ${describeWork(impact)}.`),
   ];
+}
+
+/**
+ * Draws each request as a bar on a linear scale.
+ * @param {DrillImpact} impact
+ * @param {DrillImpact[]} compared The impacts that share both scales, including this one.
+ */
+export function drawLatencyBars(impact, compared) {
+  const requests = compared.flatMap(one => one.requests);
+  const scale = createTimeScale({ ...impact, requests, health: undefined, work: [] });
+  const peak = Math.max(1000, ...requests.flatMap(request => request.points).map(point => point.milliseconds));
+  const bars = impact.requests.flatMap(request => request.points).map(({ seconds, milliseconds, status, isFailed, isSlow }) => {
+    const height = Math.max(3, Math.round(laneSizes.bars * milliseconds / peak));
+    const kind = isFailed ? 'failed' : isSlow ? 'slow' : 'normal';
+    const title = svg('title', {}, `${status}, ${formatLatency(milliseconds)}`);
+    return svg('rect', { class: `bar-${kind}`, x: scale.x(seconds), width: scale.width(0.7), y: laneSizes.bars - height, height }, title);
+  });
+  return bars.length > 0 && svg(
+    'svg',
+    { height: laneSizes.bars, role: 'img', 'aria-label': impact.summary.join(' ') },
+    svg('rect', { class: 'chart-fault', x: scale.x(0), width: scale.width(Math.max(1, scale.faultSeconds)), height: '100%' }),
+    bars);
 }

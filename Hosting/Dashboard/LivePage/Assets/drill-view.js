@@ -2,6 +2,7 @@
 
 import { html, icon, setChildren, syncList } from './dom.js';
 import { drawImpact, formatLatency } from './drill-chart.js';
+import { drawComparison } from './drill-comparison.js';
 
 /** @type {Record<DrillOutcome, Severity>} */
 const severities = { pending: 'neutral', running: 'neutral', passed: 'success', failed: 'error', exited: 'error', inconclusive: 'warning' };
@@ -135,6 +136,9 @@ function drawFinding({ resource, scenario, state, evidence, impact, isAccepted }
   return drawEntry(title, [...new Set([...evidence, ...impact?.summary ?? []])]);
 }
 
+/** Formats the calls in a sentence, such as `builder.AddRedisResilience()`, as code. @param {string} text */
+const markCode = text => text.split(/(\w[\w.]*\(\))/).map((part, index) => (index % 2 ? html('code', {}, part) : part));
+
 /** @param {DrillCause} cause @param {DrillResult[]} results */
 function drawCause({ id, title, advice, code }, results) {
   const findings = results.flatMap(result => result.findings.filter(one => one.cause === id).map(one => ({ ...result, ...one })));
@@ -150,8 +154,8 @@ function drawCause({ id, title, advice, code }, results) {
     html(
       'div',
       {},
-      html('p', {}, html('strong', {}, 'Fix: '), advice),
-      code && html('pre', {}, html('code', {}, code)),
+      html('p', {}, html('strong', {}, 'How do I fix it? '), markCode(advice)),
+      code && html('pre', { tabindex: 0 }, html('code', {}, code)),
       accept.length > 0 && html('p', { class: 'muted' }, 'To accept this instead, pass ', html('code', {}, `--accept ${accept}`), '.')));
 }
 
@@ -175,7 +179,11 @@ function drawDetails({ scenarios, resources, results, causes, recommendations = 
   const saved = path && html('p', { class: 'muted' }, 'Saved as ', html('code', {}, path));
   return hasNoResults(results) ? [notes, saved] : [
     causes.map(cause => drawCause(cause, results)),
-    drawNotes('To reduce the impact', recommendations.map(line => html('li', {}, line))),
+    recommendations.length > 0 && html(
+      'section',
+      { class: 'drill-advice' },
+      html('h2', {}, 'How do I reduce the impact?'),
+      recommendations.map(line => html('p', {}, markCode(line)))),
     drawNotes('No verdict', drawUndecided(results.filter(one => one.outcome === 'inconclusive' && !one.isUncovered))),
     drawNotes('Not covered', drawUndecided(results.filter(one => one.isUncovered))),
     notes,
@@ -190,8 +198,9 @@ function drawDetails({ scenarios, resources, results, causes, recommendations = 
  * Fills an element with an empty report, and returns a function that draws a report in it. Each part is replaced only if it has changed,
  * so that keyboard focus and selected text survive while the drill is running.
  * @param {HTMLElement} parent
+ * @param {{ isCompact?: boolean }} options A compact view collapses the rest of a report that has a comparison.
  */
-export function createDrillView(parent) {
+export function createDrillView(parent, { isCompact } = {}) {
   const status = html('span', { role: 'status' });
   const clock = html('span', { class: 'muted' });
   const summary = html('p', {}, status, clock);
@@ -202,7 +211,10 @@ export function createDrillView(parent) {
   const selection = html('section', { id: 'drill-selection', 'aria-label': 'Selected result' });
   const details = html('div', { class: 'drill-details' });
   const grid = html('div', { class: 'drill-grid', role: 'region', 'aria-label': 'Results' }, table);
-  parent.replaceChildren(summary, grid, selection, details);
+  const compared = html('div');
+  const toggle = html('summary', { hidden: true }, 'Full report');
+  const full = html('details', { class: 'drill-full', open: true }, toggle, html('div', {}, grid, selection, details));
+  parent.replaceChildren(summary, compared, full);
 
   /** @type {DrillReport} */
   let current;
@@ -225,6 +237,12 @@ export function createDrillView(parent) {
     const isAnotherDrill = report.name !== current?.name || (outcome === 'running' && current.outcome !== 'running');
     choice = isAnotherDrill ? undefined : choice;
     current = report;
+
+    const comparison = !hasNoResults(results) && report.comparison;
+    setChildren(compared, comparison && drawComparison(comparison, report));
+    if (isCompact && toggle.hidden !== !comparison) {
+      toggle.hidden = full.open = !comparison;
+    }
 
     const isAffected = outcome === 'passed' && results.some(result => result.impact?.isAffected);
     summary.className = `drill-summary ${isAffected ? 'affected' : severities[outcome]}`;

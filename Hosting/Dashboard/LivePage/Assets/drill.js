@@ -2,13 +2,14 @@
 
 import { request } from './api.js';
 import { byId, html, icon, setChildren } from './dom.js';
+import { drawComparison } from './drill-comparison.js';
 import { createDrillView } from './drill-view.js';
 
 const form = byId('drill-form');
 const button = byId('drill-run');
 const [topology, scenarios] = form.querySelectorAll('select');
 const inputs = [...form.querySelectorAll('input')];
-const drawDrill = createDrillView(byId('drill-view'));
+const drawDrill = createDrillView(byId('drill-view'), { isCompact: true });
 
 /** @type {DrillView[]} */
 let drills = [];
@@ -32,7 +33,8 @@ function show() {
   button.classList.toggle('primary', !isRunning(drill));
   setChildren(button, isRunning(drill) ? [icon('stopped'), 'Cancel drill'] : [icon('play'), 'Run drill']);
   [scenarios, ...inputs].forEach(input => { input.disabled = isRunning(drill); });
-  setChildren(byId('drill-effect'), `A drill takes your apps through Redis failures, for about three minutes. ${drill?.effect}`);
+  setChildren(byId('drill-effect'), `A drill makes Redis fail for a few minutes and measures your apps. ${drill?.effect}`);
+  setChildren(byId('drill-preview'), drill?.comparison && !drill.report && drawComparison(drill.comparison));
   byId('drill-view').hidden = !drill?.report;
   if (drill?.report) {
     drawDrill(drill.report);
@@ -61,6 +63,10 @@ form.addEventListener('submit', event => {
 });
 
 topology.addEventListener('change', show);
+
+byId('drill-toggle').addEventListener('click', () => {
+  byId('drill-toggle').ariaExpanded = `${!byId('drill-options').toggleAttribute('hidden')}`;
+});
 
 // The second click of a double click would cancel the drill that the first one started.
 button.addEventListener('click', event => event.detail > 1 && event.preventDefault());

@@ -75,7 +75,10 @@ form.addEventListener('submit', event => {
   event.preventDefault();
   const plan = { fault: fault.value, remedies: remedies.filter(input => input.checked).map(input => input.value) };
   showError(null);
-  (isActive() ? request('DELETE', 'experiment') : request('POST', 'experiment', plan)).catch(error => showError(error.message));
+
+  // On a laptop, the diagrams and the timelines fit on the screen together only without the drill above them.
+  const start = () => request('POST', 'experiment', plan).then(() => byId('topologies').scrollIntoView());
+  (isActive() ? request('DELETE', 'experiment') : start()).catch(error => showError(error.message));
 });
 
 fault.addEventListener('change', showPreview);

@@ -30,11 +30,12 @@ addEventListener('hashchange', () => location.reload());
 followState(message => {
   showConnection(null);
   if (message.topologies) {
-    syncList(byId('topologies'), message.topologies, createTopology);
+    // The experiment needs replicas, so single servers are drawn below it.
+    const replicated = message.topologies.filter(topology => topology.nodes.length > 1);
+    syncList(byId('topologies'), replicated, createTopology);
+    syncList(byId('servers'), message.topologies.filter(topology => !replicated.includes(topology)), createTopology);
     showResourceStates(message.topologies);
-
-    // The experiment needs replicas, so it would skip every single server.
-    byId('experiment').hidden = message.topologies.every(topology => topology.nodes.length === 1);
+    byId('experiment').hidden = replicated.length === 0;
   }
   if (message.drills) {
     showDrills(message.drills);
