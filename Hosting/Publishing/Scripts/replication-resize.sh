@@ -70,9 +70,23 @@ leave_topology() {
   fi
 }
 
+# Prints the remaining nodes, and the nodes that are being removed but that they still follow, directly or through another replica.
+candidates() {
+  found=$nodes
+  for follower in $nodes; do
+    while follower=$(name_of "$(role_of "$follower" | cut -s -d ' ' -f 2)") && is_own_server "$follower"; do
+      ! contains "$found" "$follower" || break
+      found="$found $follower"
+    done
+  done
+  echo "$found"
+}
+
 # A master that restarts while it's being removed resumes its role. The remaining nodes wait for it, because it may have the latest writes.
 keep_serving() {
-  if [ "$(last_known_master)" = "$node" ] || is_master 127.0.0.1; then
+  if is_master 127.0.0.1 || contains "$(candidates)" "$node"; then
+    follow_master >&2
+  elif [ "$(last_known_master)" = "$node" ]; then
     members=$nodes nodes="$nodes $node"
     follow_master >&2
     nodes=$members

@@ -67,33 +67,50 @@ choose_master() {
   echo "${master:-$(best_candidate)}"
 }
 
-# Prints the node to promote. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
-# If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
-# all nodes are new, the first node is chosen. If the last master is no longer part of the topology, it may still have newer data, so no
-# replica is chosen.
+# Prints the node to promote. The nodes are queried one at a time, so the ranking is invalid if one of them was promoted in the meantime.
 best_candidate() {
-  for host in $nodes; do
+  candidate=$(rank_candidates)
+  [ "$candidate" = "$node" ] && [ -n "$(find_master)" ] || echo "$candidate"
+}
+
+# Prints the top candidate. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
+# If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
+# all nodes are new, the first node is chosen. If the last master is unreachable and no longer part of the topology, it may still have newer
+# data, so no replica is chosen.
+#
+# Two nodes follow each other if the new master of a FAILOVER crashed before it recorded its role. If both have restarted, they have lost
+# their offsets, but their append-only files have every write from before the failover. They therefore rank above the other replicas.
+rank_candidates() {
+  for host in $(candidates); do
     query "$host" info | awk -v name="$host" -v domain="$domain" -F '[:=,]' '
       { value[$1] = $2 } /^db[0-9]+:keys/ { keys += $3 }
       END {
         master = value["master_host"]
         if (domain && index(master, domain)) sub(/[.].*/, "", master)
-        if (value["role"] == "slave" && value["loading"] == 0) print name, master, value["slave_repl_offset"], keys + 0
+        is_restored = value["master_link_down_since_seconds"] == -1 && value["aof_enabled"] == 1
+        if (value["role"] == "slave" && value["loading"] == 0) print name, master, value["slave_repl_offset"], keys + 0, is_restored
       }'
   done | awk -v expected="$(count "$nodes")" -v members=" $nodes 127.0.0.1 " -v is_resizable="${shape-}" -v grace_period="$grace_period" '
     { name[NR] = $1; claim[NR] = $1 == $2 ? 2 : $2 != "127.0.0.1"; votes[$2]++; offset[NR] = $3; keys[NR] = $4 }
-    is_resizable && !index(members, " " $2 " ") { follows_removed_node = 1 }
+    { row[$1] = NR; follows[NR] = $2; is_restored[NR] = $5; replies += is_member($1) }
+    function is_member(host) { return index(members, " " host " ") > 0 }
+    function is_restored_pair(a, b) { return a != b && follows[b] == name[a] && is_restored[a] && is_restored[b] }
     function is_better(a, b) {
       if (claim[a] != claim[b]) return claim[a] > claim[b]
       if (claim[a] == 2 && votes[name[a]] != votes[name[b]]) return votes[name[a]] > votes[name[b]]
       return offset[a] != offset[b] ? offset[a] > offset[b] : keys[a] > keys[b]
     }
     END {
-      for (i = 1; i <= NR; i++) if (!best || is_better(i, best)) best = i
+      for (i = 1; i <= NR; i++) {
+        if (keys[i] && is_restored_pair(i, row[follows[i]])) claim[i] = 1.5
+        if (is_resizable && !is_member(follows[i]) && !row[follows[i]]) follows_removed_node = 1
+        if (!best || is_better(i, best)) best = i
+      }
       if (follows_removed_node && claim[best] != 2) exit
-      if (NR == expected || claim[best] == 2 && grace_period <= 0) print name[best]
+      if (replies == expected || claim[best] == 2 && grace_period <= 0) print name[best]
     }'
 }
+candidates() { echo "$nodes"; }
 
 # A replica that has synchronized stays ready while its master is down, so that it keeps serving reads.
 master_down_marker=/tmp/master-down

@@ -32,6 +32,16 @@ start() { start_machine "$1" "${script_of[$1]}"; }
 is_ready() { on "$1" "${script_of[$1]}" ready >/dev/null 2>&1; }
 master() { for one in "${servers[@]}"; do if [ "$(ask "$one" role | head -n 1)" = master ]; then echo "$one" && return; fi; done; }
 
+# eventually WHAT COMMAND...: waits until the command succeeds.
+eventually() {
+  local deadline=$((SECONDS + patience)) output
+  until output=$("${@:2}"); do
+    [ $SECONDS -lt $deadline ] || end "$1 did not happen within $patience s: $output"
+    sleep 0.5
+  done
+  echo "$output" >"$world/output"
+}
+
 # await EVENT MACHINE...: waits until all the machines are ready, and stores the elapsed milliseconds in $took.
 await() {
   local what=$1 began deadline=$((SECONDS + patience)) machine

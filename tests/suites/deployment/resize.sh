@@ -11,15 +11,6 @@ published=$1 server=$2 world=$3 topology=$4
 patience=240
 running=() next_key=1000000 machine_count=0
 
-# eventually WHAT COMMAND...: waits until the command succeeds.
-eventually() {
-  local deadline=$((SECONDS + patience)) output
-  until output=$("${@:2}"); do
-    [ $SECONDS -lt $deadline ] || end "$1 did not happen within $patience s: $output"
-    sleep 0.5
-  done
-  echo "$output" >"$world/output"
-}
 expect() { [ "$2" = "$3" ] || end "$1: expected '$2', but got '$3'"; }
 progress() { on "$1" "${script_of[$1]}" resized "$shape"; }
 reports() { local output && output=$(progress "$topology-1"); echo "$output" && [[ $output = *"$1"* ]]; }
@@ -71,7 +62,7 @@ promote_last() {
       ;;
   esac >/dev/null
   eventually "the promotion of $last" is_master "$last"
-  # Wait until the new master has saved its role. Otherwise, it would restart as a replica after the crash.
+  # Wait until the new master has saved its role, so that it resumes with every write. interrupted-failover.sh tests an earlier crash.
   [ "$topology" != master-replica ] || eventually "the record of $last's role" grep -qx "$last" "$world/$last/data/master"
 }
 knows_priority() { ask sentinel-sentinel-1 -p 26379 sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -qx 1; }
