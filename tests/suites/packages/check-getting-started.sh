@@ -1,34 +1,26 @@
 #!/usr/bin/env bash
 # Follows the getting started tutorial in a temporary directory, using the code blocks on the page in order:
-#   - An sh block is run. The block that starts the AppHost runs in the background.
-#   - A text block is the expected output of the previous sh block. Port numbers can differ, and '...' matches any text.
-#   - Any other block is saved as a file. The line that introduces it must end with the path in backticks and a colon.
-# Only the tutorial's directory and ports are replaced. The dashboard steps aren't tested.
+#   - An sh block is run.
+#   - A text block is an excerpt from the output of the previous sh block. Numbers and line breaks can differ, and '...' matches any text.
+#   - A diff block edits a file, and any other block creates one. The line that introduces it must end with `PATH` and a colon.
+# Only the tutorial's directory and the dashboard's port are replaced.
 #   tests/suites/packages/check-getting-started.sh [PAGE]      the default is docs/getting-started.md
 set -euo pipefail
 page=$(realpath "${1:-$(dirname "$0")/../../../docs/getting-started.md}")
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
 need_dotnet
-install curl curl
+install redis-server redis-server
 
 # Don't leave build servers running after the check.
 export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
 
 work=$(mktemp -d)
 tutorial=$work/redis-tutorial
-apphost=
+trap 'rm -rf "$work"' EXIT
 
-stop_apphost() {
-  [ -z "$apphost" ] || { kill "$apphost" 2>/dev/null && wait "$apphost" || true; }
-  apphost=
-}
-trap 'stop_apphost; rm -rf "$work"' EXIT
-
-fail_with_log() {
-  [ ! -f "$work/log" ] || tail -n 30 "$work/log" >&2
-  fail "Getting started: failed: $*"
-}
+output= drill_statuses=()
+fail_with_output() { fail "$output"$'\n'"Getting started: failed: $*"; }
 
 # free_port RANGE: prints an unused port in the range.
 free_port() {
@@ -52,87 +44,52 @@ isolate_packages() {
   done
 }
 
-# start_apphost COMMAND: runs the command in the background and waits until the API responds.
-start_apphost() {
-  isolate_packages
-  bash -c "exec $1" >"$work/log" 2>&1 &
-  apphost=$!
-  local deadline=$((SECONDS + 300))
-  until curl --silent --max-time 2 --output /dev/null "http://localhost:$api_port/"; do
-    kill -0 "$apphost" 2>/dev/null || fail_with_log 'the AppHost exited.'
-    [ $SECONDS -lt $deadline ] || fail_with_log 'timed out waiting for the API.'
-    sleep 0.2
-  done
-}
-
-# Replaces 'kill' in the tutorial's commands, so that a mistake on the page can't kill an unrelated process.
-kill_node() {
-  grep --quiet --fixed-strings "$tutorial" "/proc/${!#}/cmdline" || fail "'${!#}' is not the ID of one of the tutorial's processes."
-  builtin kill "$@"
-}
-
-# run_commands COMMANDS: runs the commands once, sets $output, and keeps any change of directory.
+# run_commands COMMANDS: runs the commands, sets $output, and keeps any change of directory. Only a drill may fail.
 run_commands() {
-  export -f kill_node fail
-  tutorial=$tutorial timeout 600 bash -ec "kill() { kill_node \"\$@\"; }; $1"$'\npwd >&3' >"$work/output" 2>"$work/errors" 3>"$work/pwd" ||
-    fail_with_log "$1"$'\n'"$(cat "$work/output" "$work/errors")"
+  local status=0
+  [[ $1 != dotnet* || -d $work/nuget ]] || isolate_packages
+  timeout 600 bash -ec "trap 'pwd >&3' EXIT; $1" >"$work/output" 2>&1 3>"$work/pwd" || status=$?
   output=$(<"$work/output")
+  if [[ $1 = *--drill* ]]; then drill_statuses+=("$status"); elif [ $status != 0 ]; then fail_with_output "$1"; fi
   cd "$(<"$work/pwd")"
 }
 
-# Prints standard input with the port of each node address replaced by a placeholder.
-mask_ports() { sed -E 's/(127\.0\.0\.1):[0-9]+/\1:PORT/g'; }
+# Prints its argument on one line, with a placeholder for each number or duration.
+normalize() { tr -s ' \n' ' ' <<<"$1" | sed -E 's/[0-9]+([.,][0-9]+)*( m?s\b)?/N/g; s/^ | $//g'; }
 
-# expect_output TEXT: compares the output of the last sh block with the text.
 expect_output() {
   local pattern
-  pattern=$(mask_ports <<<"$1")
+  pattern=$(normalize "$1" | sed 's/[][?*\\]/\\&/g; s/ \?\.\.\. \?/*/g')
   # shellcheck disable=SC2053 # The right side is a pattern.
-  [[ $(mask_ports <<<"$output") == ${pattern//.../*} ]] || fail_with_log "expected:"$'\n'"$1"$'\nbut the output was:\n'"$output"
+  [[ $(normalize "$output") == *$pattern* ]] || fail_with_output "the output above doesn't contain:"$'\n'"$1"
 }
 
-# The node that acknowledged the last write before the kill, and the one that acknowledged the last write after it.
-old_leader= new_leader=
-is_killed=no is_read_after_kill=no output= is_apphost_output=no
+# edit_file PATH DIFF
+edit_file() {
+  local contents before after
+  contents=$(<"$1") before=$(sed -n 's/^[ -]//p' <<<"$2") after=$(sed -n 's/^[ +]//p' <<<"$2")
+  [[ -n $before && $contents = *"$before"* ]] || fail_with_output "$1 doesn't contain '$before'."
+  printf '%s\n' "${contents/"$before"/"$after"}" >"$1"
+}
 
 # run_block LANGUAGE INTRODUCTION TEXT
 run_block() {
   local language=$1 introduction=$2 text=$3
   case $language in
-    sh)
-      if [[ $text == 'dotnet run'* ]]; then
-        start_apphost "$text"
-        output=$(<"$work/log") is_apphost_output=yes
-        return
-      fi
-      run_commands "$text"
-      is_apphost_output=no
-      [[ $text != kill* ]] || is_killed=yes
-      if [[ $output =~ Written\ to\ ([0-9.:]+) ]]; then
-        if [ $is_killed = yes ]; then new_leader=${BASH_REMATCH[1]}; else old_leader=${BASH_REMATCH[1]}; fi
-      fi
-      if [ $is_killed = yes ] && grep --quiet --line-regexp hello <<<"$output"; then is_read_after_kill=yes; fi
-      ;;
-    text)
-      # The page shows only part of the AppHost's output.
-      [ $is_apphost_output = no ] || text="...$text..."
-      expect_output "$text"
-      ;;
+    sh) run_commands "$text" ;;
+    text) expect_output "$text" ;;
     *)
-      [[ $introduction =~ \`([^\`]+)\`:$ ]] || fail_with_log "there is no file name at the end of '$introduction'."
-      [ "$PWD" = "$tutorial" ] || fail_with_log "the current directory is $PWD instead of the tutorial's directory."
+      [[ $introduction =~ \`([^\`]+)\`:$ ]] || fail_with_output "there is no file name at the end of '$introduction'."
+      [ "$PWD" = "$tutorial" ] || fail_with_output "the current directory is $PWD instead of the tutorial's directory."
       local file=${BASH_REMATCH[1]}
-      [ ! -f "$file" ] || [ "$(<"$file")" = "${text/.RunAsRaft()/}" ] || fail_with_log "the new $file changes more than one call."
-      printf '%s\n' "$text" >"$file"
+      if [ "$language" = diff ]; then edit_file "$file" "$text"; else printf '%s\n' "$text" >"$file"; fi
       ;;
   esac
 }
 
-# Use ports above those of the topologies and of Linux's outgoing connections, because other tests may be running.
-api_port=$(free_port 61000-62999)
+# Use a port above those of the topologies and of Linux's outgoing connections, because other tests may be running.
 dashboard_port=$(free_port 63000-64999)
-mapfile -t lines < <(sed -e "s|~/redis-tutorial|$tutorial|g" -e "s|localhost:5080|localhost:$api_port|g" \
-  -e "s|localhost:15080|localhost:$dashboard_port|g" "$page")
+mapfile -t lines < <(sed -e "s|~/redis-tutorial|$tutorial|g" -e "s|localhost:15080|localhost:$dashboard_port|g" "$page")
 
 language= introduction= text=
 for line in "${lines[@]}"; do
@@ -149,8 +106,8 @@ for line in "${lines[@]}"; do
   fi
 done
 
-[ -n "$old_leader" ] && [ -n "$new_leader" ] || fail_with_log 'the tutorial must write a value before and after it kills the leader.'
-[ "$old_leader" != "$new_leader" ] || fail_with_log "the leader is still $old_leader."
-[ $is_read_after_kill = yes ] || fail_with_log 'the value was not read after the failover.'
-stop_apphost
-printf 'Getting started: passed in %d s (the leader changed from %s to %s)\n' $SECONDS "$old_leader" "$new_leader"
+[ "${drill_statuses[*]}" = '1 0 0' ] ||
+  fail_with_output "expected a finding and two passes (exit codes 1 0 0), but the drills exited with: ${drill_statuses[*]}"
+takeover=$(grep -rhoE -m 1 --include='drill-*.json' 'cache-[0-9]+ took over' AppHost) ||
+  fail_with_output 'no report shows that a replica took over from the crashed primary.'
+printf 'Getting started: passed in %d s (a finding, its fix, and a crash after which %s)\n' $SECONDS "${takeover%%$'\n'*}"
