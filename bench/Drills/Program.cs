@@ -1,8 +1,9 @@
-// Measures what a drill costs, how many planted bugs it finds, and how often it raises a false alarm.
+// Measures what a drill costs, how many planted bugs it finds, how often it raises a false alarm, and what it shows on each topology.
 using Drills;
 
 const string Usage = """
     Usage: Drills overhead
+           Drills topologies                               Shows what users see when the primary of each topology crashes.
            Drills planted-bugs [NAME...] [OPTIONS]         Drills each bug, or each bug of an app, in the scenario that triggers it.
            Drills false-alarms [RUNS] [NAME...] [OPTIONS]  Drills correct apps, one scenario per run. The default is 100 runs.
            Drills run APP[+BUG...]... [OPTIONS]            Runs full drills.
@@ -24,6 +25,8 @@ try
         case ["overhead"]:
             await Overhead.RunAsync();
             return 0;
+        case ["topologies"]:
+            return await Topologies.RunAsync();
         case ["planted-bugs", .. var rest]:
             return await Commands.PlantedBugsAsync(Arguments.Parse(rest));
         case ["false-alarms", .. var rest]:
