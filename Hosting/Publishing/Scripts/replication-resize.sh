@@ -70,11 +70,11 @@ leave_topology() {
   fi
 }
 
-# Prints the remaining nodes, and the nodes that are being removed but that they still follow, directly or through another replica.
+# Prints the remaining nodes, and any departing node that they replicate from, directly or through another replica.
 candidates() {
   found=$nodes
   for follower in $nodes; do
-    while follower=$(name_of "$(role_of "$follower" | cut -s -d ' ' -f 2)") && is_own_server "$follower"; do
+    while follower=$(upstream_of "$follower") && is_own_server "$follower"; do
       ! contains "$found" "$follower" || break
       found="$found $follower"
     done

@@ -70,8 +70,15 @@ choose_master() {
 # Prints the node to promote. The nodes are queried one at a time, so the ranking is invalid if one of them was promoted in the meantime.
 best_candidate() {
   candidate=$(rank_candidates)
-  [ "$candidate" = "$node" ] && [ -n "$(find_master)" ] || echo "$candidate"
+  if [ "$candidate" = "$node" ]; then
+    # Version 0.5 can rank another replica first in this case. Give it time to promote itself, so that there's only one master.
+    ! follows_own_replica || sleep 3
+    [ -z "$(find_master)" ] || return 0
+  fi
+  echo "$candidate"
 }
+upstream_of() { name_of "$(role_of "$1" | cut -s -d ' ' -f 2)"; }
+follows_own_replica() { [ "$(last_known_master)" != "$node" ] && [ "$(upstream_of "$(last_known_master)")" = "$node" ]; }
 
 # Prints the top candidate. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
 # If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
@@ -79,7 +86,7 @@ best_candidate() {
 # data, so no replica is chosen.
 #
 # Two nodes follow each other if the new master of a FAILOVER crashed before it recorded its role. If both have restarted, they have lost
-# their offsets, but their append-only files have every write from before the failover. They therefore rank above the other replicas.
+# their offsets, but they were in sync at the failover. They therefore rank above the other replicas, which can be far behind.
 rank_candidates() {
   for host in $(candidates); do
     query "$host" info | awk -v name="$host" -v domain="$domain" -F '[:=,]' '
