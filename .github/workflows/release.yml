@@ -83,6 +83,7 @@ jobs:
       - run: scripts/release/publish.sh
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
+          RESUME_UPLOAD: ${{ vars.RESUME_UPLOAD }}
           NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
           IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
           REGISTRY_USERNAME: ${{ vars.REGISTRY_USERNAME }}

@@ -2,7 +2,7 @@
 # Uploads the packages and the image that the try scripts tested. Each upload is skipped, with a warning, unless its secret is set.
 #   Packages: the secret NUGET_API_KEY, and NUGET_FEED (the URL of the feed's service index)
 #   Image:    the secret REGISTRY_PASSWORD, REGISTRY_USERNAME, and IMAGE_REPOSITORY (HOST/PATH, without a tag)
-# If an upload is interrupted, run this script again.
+# If an upload is interrupted, run this script again with RESUME_UPLOAD=true, which skips the packages that the feed already has.
 set -euo pipefail
 . "$(dirname "$0")/common.sh"
 
@@ -40,7 +40,13 @@ push() {
   log=$(DOTNET_CLI_UI_LANGUAGE=en dotnet nuget push "$output/packages/$1" "${@:2}" --source "$NUGET_FEED" --api-key "$NUGET_API_KEY" \
     --skip-duplicate 2>&1) || fail "$log"$'\n'"Uploading $1 failed. Fix the error above, and run this step again."
   echo "$log"
-  if [[ $log = *'Your package was pushed'* ]]; then uploaded+=("$1"); else skipped+=("$1"); fi
+  if [[ $log = *'Your package was pushed'* ]]; then
+    uploaded+=("$1")
+  elif [[ $1 = *.snupkg || ${RESUME_UPLOAD-} = true ]]; then
+    skipped+=("$1")
+  else
+    fail "The feed already has $1, or its ID is reserved. To continue an interrupted upload, set the variable RESUME_UPLOAD to true."
+  fi
 }
 
 publish_packages() {
