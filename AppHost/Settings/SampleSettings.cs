@@ -17,14 +17,32 @@ internal static class SampleSettings
     /// exits.
     /// </summary>
     public static IEnumerable<IResourceBuilder<RedisResource>> Apply(
-        IEnumerable<IResourceBuilder<RedisResource>> topologies, IResourceBuilder<ProjectResource> api)
+        IEnumerable<IResourceBuilder<RedisResource>> topologies, IResourceBuilder<ProjectResource> api) => ExitIfInvalid(() =>
+    {
+        var entries = ConfigureTopologies([.. topologies], api);
+        var first = entries.Where(entry => entry.Error is null).OrderBy(entry => entry.Name != Preferred);
+        ApiSettings.Apply(api, defaultMode: first.Select(entry => entry.Redis!.AsTopology().Resource.Mode).FirstOrDefault());
+        return SkipNotStarted(entries, api);
+    });
+
+    /// <summary>Determines whether to add the storefronts and their server. A list of topologies starts only those topologies.</summary>
+    public static bool IsCacheEnabled(IDistributedApplicationBuilder builder) =>
+        builder.ExecutionContext.IsRunMode && TopologySection.ReadEnabled(builder.Configuration).Length == 0
+        && !builder.Resources.Any(resource => resource.Name.Equals(Cache, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Applies a single server's configuration section and the <c>Topologies:Defaults</c> section.</summary>
+    public static IResourceBuilder<RedisResource> WithSampleDefaults(this IResourceBuilder<RedisResource> redis)
+    {
+        var section = redis.ApplicationBuilder.Configuration.GetSection($"Topologies:{redis.Resource.Name}");
+        ExitIfInvalid(() => redis.AsTopology().WithConfiguration(section));
+        return redis;
+    }
+
+    private static T ExitIfInvalid<T>(Func<T> configure)
     {
         try
         {
-            var entries = ConfigureTopologies([.. topologies], api);
-            var first = entries.Where(entry => entry.Error is null).OrderBy(entry => entry.Name != Preferred);
-            ApiSettings.Apply(api, defaultMode: first.Select(entry => entry.Redis!.AsTopology().Resource.Mode).FirstOrDefault());
-            return SkipNotStarted(entries, api);
+            return configure();
         }
         catch (DistributedApplicationException exception)
         {
@@ -32,17 +50,6 @@ internal static class SampleSettings
             Environment.Exit(StartupError.ExitCode);
             throw;
         }
-    }
-
-    /// <summary>Determines whether to add the storefronts and their server. A list of topologies starts only those topologies.</summary>
-    public static bool IsCacheEnabled(IDistributedApplicationBuilder builder) =>
-        builder.ExecutionContext.IsRunMode && TopologySection.ReadEnabled(builder.Configuration).Length == 0;
-
-    /// <summary>Applies the <c>Topologies:Defaults</c> section, which <see cref="Apply"/> has validated, to a single server.</summary>
-    public static IResourceBuilder<RedisResource> WithSampleDefaults(this IResourceBuilder<RedisResource> redis)
-    {
-        redis.AsTopology().WithConfiguration(redis.ApplicationBuilder.Configuration.GetSection($"Topologies:{redis.Resource.Name}"));
-        return redis;
     }
 
     private static List<Entry> ConfigureTopologies(IResourceBuilder<RedisResource>[] declared, IResourceBuilder<ProjectResource> api)

@@ -26,7 +26,7 @@ internal sealed class TopologySection
     public TopologySection(IConfiguration configuration, string[] names)
     {
         _section = configuration.GetSection("Topologies");
-        string[] keys = [.. names, SampleSettings.SingleServer, "Defaults", "Enabled"];
+        string[] keys = [.. names, SampleSettings.SingleServer, SampleSettings.Cache, "Defaults", "Enabled"];
         if (_section.GetChildren().FirstOrDefault(child => !keys.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) is { } section)
         {
             throw new DistributedApplicationException(

@@ -39,7 +39,10 @@ internal sealed class StatusReporter(
     {
         var byError = model.Resources.OfType<RedisTopologyResource>()
             .ToLookup(topology => topology.StartProblem, topology => topology.Name, StringComparer.Ordinal);
-        var topologies = byError[null];
+
+        // The storefronts' server isn't one of the API's topologies, so it doesn't delay the Ready message.
+        var topologies = byError[null].Except(
+            model.Resources.OfType<RedisServerResource>().Select(server => server.Name).Where(name => name == SampleSettings.Cache));
         var projects = model.Resources.OfType<ProjectResource>().Where(one => !one.HasAnnotationOfType<ExplicitStartupAnnotation>())
             .ToArray();
         foreach (var project in projects)
@@ -65,8 +68,7 @@ internal sealed class StatusReporter(
             Output.WriteLine($"{LivePageLink}: {livePage}");
         }
 
-        var ready = string.Join(", ", topologies.Except([SampleSettings.Cache]));
-        Output.WriteLine($"Ready: {ready} ({elapsed.TotalSeconds:0.0} s from start)");
+        Output.WriteLine($"Ready: {string.Join(", ", topologies)} ({elapsed.TotalSeconds:0.0} s from start)");
     }
 
     /// <summary>

@@ -6,6 +6,7 @@ using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Execution;
 using RedisTopologies.Hosting.Drills.Reports;
+using RedisTopologies.Hosting.Drills.Requests;
 
 namespace RedisTopologies.Hosting.Drills;
 
@@ -60,6 +61,7 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
 
         var wasDebugging = IdeLimits.IsDebugging(topology.Services.Configuration);
         List<string> warnings = wasDebugging ? [IdeLimits.DebuggerWarning] : [];
+        Comparison?.ShareRequests(options, warnings.Add);
         var apps = await AppFinder.FindAsync(
             topology, options, appHostDirectory, text => HostingLog.DrillProgress(logger, text), warnings.Add, cancellationToken)
             .ConfigureAwait(false);

@@ -8,7 +8,7 @@ namespace AppHost.Tests;
 public sealed class LivePageExperimentTests
 {
     [Fact]
-    public async Task One_click_shows_that_only_Raft_keeps_every_write_when_the_primary_is_isolated()
+    public async Task One_click_shows_that_only_Raft_keeps_every_write_when_the_primary_is_partitioned()
     {
         await using var appHost = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");
         await using var browser = await Browser.StartAsync();

@@ -3,8 +3,11 @@
 import { html, icon } from './dom.js';
 import { drawLatencyBars, formatLatency } from './drill-chart.js';
 
-/** The wait from which a successful request spoils a headline, in milliseconds. A shorter one can still count as slow. */
+/** The minimum latency that a headline reports as a wait, in milliseconds. A faster request can still count as slow. */
 const noticeableWait = 1000;
+
+/** The largest share of slow requests in a green result. The first requests of a fault are slow until the app detects it. */
+const maxSlowShare = 1 / 3;
 
 /** Adds up all of a result's requests. @param {DrillImpact} impact */
 function addUpRequests({ requests }) {
@@ -14,18 +17,24 @@ function addUpRequests({ requests }) {
 
 /** @param {DrillResult} result @param {DrillImpact} impact @returns {[Severity | 'affected', string]} */
 function getHeadline({ outcome, findings, isUncovered }, impact) {
-  const { sent, failed, slowest } = addUpRequests(impact);
+  const { sent, failed, slow, slowest } = addUpRequests(impact);
   if (findings.length > 0) {
     return [outcome === 'running' ? 'warning' : 'error', findings[0].state.replace(/^./, letter => letter.toUpperCase())];
   }
   if (outcome !== 'passed') {
     return ['neutral', outcome === 'running' ? 'Waiting for a verdict' : isUncovered ? 'Not covered' : 'No verdict'];
   }
+  if (sent === 0) {
+    return ['neutral', 'Recovered, but no requests were measured'];
+  }
   if (!impact.isAffected) {
-    return ['success', sent > 0 ? "Users weren't affected" : 'Recovered'];
+    return failed > 0 ? ['neutral', 'Requests also fail without a fault'] : ['success', "Users weren't affected"];
   }
   if (failed > 0 || slowest >= noticeableWait) {
     return ['affected', failed > 0 ? `${failed} of ${sent} requests failed` : `Users waited up to ${formatLatency(slowest)}`];
+  }
+  if (slow > sent * maxSlowShare) {
+    return ['affected', `${slow} of ${sent} requests were slow`];
   }
   return impact.health?.isAffected || impact.requests.some(request => request.heldUp > 0)
     ? ['affected', impact.summary.join(' ')]
