@@ -59,7 +59,8 @@ choose_master() {
 # stay blocked until the server exits, because it remains a master for a few more seconds.
 transfer_role() {
   is_master 127.0.0.1 && query_self info replication | grep -q state=online || return 0
-  until [ "$(query_self config set min-replicas-to-write 1000)" = OK ] && replicas_caught_up; do sleep 0.1; done
+  until [ "$(query_self config set min-replicas-to-write 1000)" = OK ] && last_write=$(replication_offset); do sleep 0.1; done
+  until replicas_have_reached "$last_write"; do sleep 0.1; done
   while new=$(reported_master); do
     case $new in
       "$node") fail_over ;;
@@ -70,9 +71,12 @@ transfer_role() {
   done
   record_master "$new"
 }
-replicas_caught_up() {
-  query_self info replication | awk -F '[:,=]' '
-    /^master_repl_offset/ { all = $2 }
-    /state=online/ { for (i = 2; i < NF; i++) if ($i == "offset") offset[$1] = $(i + 1) }
-    END { if (all == "") exit 1; for (replica in offset) if (offset[replica] != all) exit 1 }'
+replication_offset() { query_self info replication | sed -n 's/^master_repl_offset://p' | grep .; }
+
+# replicas_have_reached OFFSET: the offset is fixed, because the sentinels' messages keep advancing the master's while writes are blocked.
+replicas_have_reached() {
+  query_self info replication | awk -v target="$1" -F '[:,=]' '
+    /^master_repl_offset/ { has_replied = 1 }
+    /state=online/ { for (i = 2; i < NF; i++) if ($i == "offset" && $(i + 1) < target + 0) is_behind = 1 }
+    END { exit !has_replied || is_behind }'
 }

@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "46280f7c"
+      redis-topologies.script: bc1e5530
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

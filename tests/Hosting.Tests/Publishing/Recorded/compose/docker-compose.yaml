@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "46280f7c"
+      redis-topologies.script: bc1e5530
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "0a69ad7f"
+      redis-topologies.script: "50a0912f"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
