@@ -25,7 +25,7 @@ internal static class Topologies
     /// <summary>Runs one drill at a time, so that they don't compete for the CPU. Returns 1 unless they all pass.</summary>
     public static async Task<int> RunAsync()
     {
-        Console.WriteLine("| Topology | `AddRedisResilience` | Failed | Slow | Slowest | Recovered after |");
+        Console.WriteLine("| Topology | `AddRedisResilience` | Failed | Slow | Slowest | Affected for |");
         Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
         var exitCode = 0;
         foreach (var topology in All)
