@@ -15,6 +15,7 @@ public sealed class ClientsTests(SharedRun run)
     private const int Checks = 12;
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Ioredis_and_node_redis_write_and_read_in_every_topology_and_follow_the_leader_of_a_raft_group()
     {
         var folder = Path.Combine(AppHostProcess.RepositoryRoot, "tests", "AppHost.Tests", "node-clients");

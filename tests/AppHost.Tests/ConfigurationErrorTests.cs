@@ -7,6 +7,7 @@ namespace AppHost.Tests;
 public sealed partial class ConfigurationErrorTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task An_unknown_topology_name_fails_startup()
     {
         await using var run = AppHostProcess.Begin("--Topologies:sentinal:Runtime=Process");

@@ -64,6 +64,7 @@ public sealed class DashboardTests(SharedRun run)
     [InlineData("cluster")]
     [InlineData("raft")]
     [InlineData("raft-node")]
+    [Trait("Duration", "Long")]
     public async Task A_request_trace_shows_the_command_and_the_node_that_served_it(string mode)
     {
         using var api = run.AppHost.CreateApiClient();
@@ -218,6 +219,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_spare_node_joins_the_group_and_leaves_it_and_the_page_shows_it()
     {
         const string spare = "raft-4";
@@ -242,6 +244,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_dashboard_shows_a_partitioned_leader_being_replaced_and_healed()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);

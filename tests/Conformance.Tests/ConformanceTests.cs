@@ -14,6 +14,7 @@ public sealed class ConformanceTests(ServersUnderTest servers) : IClassFixture<S
 
     [Theory]
     [MemberData(nameof(ReferenceFiles))]
+    [Trait("Duration", "Long")]
     public async Task Redis_replies_match_the_case_file(string file)
     {
         var cases = CaseFile.Read(GetPath(file));

@@ -11,6 +11,7 @@ namespace Testing.Tests;
 public sealed class ShopTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Orders_are_taken_again_soon_after_the_death_of_the_master()
     {
         await using var shop = await TestApplication.StartAsync(app =>
@@ -21,6 +22,7 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_test_adds_a_topology_to_an_AppHost_that_has_a_plain_Redis_resource()
     {
         var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>();
@@ -33,6 +35,7 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_test_removes_the_data_volume_and_gets_network_faults()
     {
         var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>(["--DataVolume=shop"]);

@@ -14,6 +14,7 @@ public sealed class StartTests
     private const string PrintEndpoint = "echo told ${" + TelemetryVariable + ":-nothing}";
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_topology_that_fails_to_start_is_reported_with_the_reason()
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>
@@ -43,6 +44,7 @@ public sealed class StartTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_check_ends_when_a_service_crashes_but_not_when_the_test_stops_or_restarts_one()
     {
         var directory = Directory.CreateTempSubdirectory("crash");

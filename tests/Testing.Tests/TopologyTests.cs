@@ -14,6 +14,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel", "replica")]
     [InlineData("cluster", "replica")]
     [InlineData("raft", "follower")]
+    [Trait("Duration", "Long")]
     public async Task A_killed_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
@@ -34,6 +35,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     [InlineData("sentinel", "replica")]
     [InlineData("cluster", "replica")]
     [InlineData("raft", "follower")]
+    [Trait("Duration", "Long")]
     public async Task A_paused_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
         var topology = await shared.HealthyAsync(name);
@@ -96,6 +98,7 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_hidden_synonyms_find_and_fail_the_primary()
     {
         var topology = await shared.HealthyAsync("raft");

@@ -10,6 +10,7 @@ public sealed class OpenSlotTests
     [Theory]
     [InlineData("RedisLib")]
     [InlineData("StackExchange")]
+    [Trait("Duration", "Long")]
     public async Task A_written_key_is_readable_while_its_slot_is_migrating(string client)
     {
         const string Key = "moving";

@@ -37,6 +37,7 @@ public abstract class RaftFailoverTests(string client) : IAsyncLifetime
     [Theory]
     [InlineData("kill")]
     [InlineData("pause")]
+    [Trait("Duration", "Long")]
     public async Task Every_call_succeeds_or_returns_Retry_After_and_acknowledged_writes_are_readable(string fault)
     {
         await Eventually.Is(async () => (await WriteAsync(0)).StatusCode == HttpStatusCode.OK);

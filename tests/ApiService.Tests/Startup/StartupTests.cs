@@ -64,6 +64,7 @@ public sealed partial class StartupTests
     [InlineData("RedisSentinel", "sentinel")]
     [InlineData("RedisCluster", "cluster")]
     [InlineData("RedisRaft", "raft")]
+    [Trait("Duration", "Long")]
     public async Task The_environment_name_selects_the_mode(string environment, string mode)
     {
         using var api = ApiProcess.Start([("urls", "http://127.0.0.1:0")], environment);

@@ -62,6 +62,7 @@ public sealed class HostileInputTests(ServersUnderTest servers) : IClassFixture<
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Every_command_rejects_too_few_arguments_like_Redis()
     {
         await using var redis = await RawConnection.OpenAsync(servers.Redis, RespVersion.Resp2);

@@ -30,6 +30,7 @@ public sealed partial class RandomCommandsTests
     [InlineData(6)]
     [InlineData(7)]
     [InlineData(8)]
+    [Trait("Duration", "Long")]
     public Task Random_commands_match_Redis(int seed) => CompareAsync(seed);
 
     [Theory]
@@ -42,6 +43,7 @@ public sealed partial class RandomCommandsTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Duration", "Long")]
     public Task Random_HyperLogLogs_match_Redis_byte_for_byte(int seed) => CompareAsync(seed, RandomTemplates.HyperLogLogs);
 
     [Theory]
@@ -56,6 +58,7 @@ public sealed partial class RandomCommandsTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Duration", "Long")]
     public Task Random_geo_commands_match_Redis(int seed) => CompareAsync(seed, RandomTemplates.Geo);
 
     private static async Task CompareAsync(int seed, IReadOnlyList<string>? templates = null)

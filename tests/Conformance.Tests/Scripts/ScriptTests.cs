@@ -34,6 +34,7 @@ public sealed partial class ScriptTests(ServersUnderTest servers) : IClassFixtur
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Duration", "Long")]
     public async Task Random_scripts_return_the_same_replies_as_in_Redis(int seed)
     {
         var random = new RandomScripts(seed);

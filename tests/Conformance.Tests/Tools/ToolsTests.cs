@@ -10,6 +10,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     private string Port => servers.RaftNode.Port.ToString(CultureInfo.InvariantCulture);
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Every_redis_benchmark_test_runs()
     {
         var output = await Tool.RunAsync("redis-benchmark", ["-p", Port, "-n", "2000", "-P", "4", "--csv"]);
@@ -109,6 +110,7 @@ public sealed class ToolsTests(ServersUnderTest servers) : IClassFixture<Servers
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Ioredis_and_node_redis_run_typical_app_workloads()
     {
         var folder = Path.Combine(Path.GetDirectoryName(SourceFile())!, "node-clients");

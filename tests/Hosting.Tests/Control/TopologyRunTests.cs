@@ -18,6 +18,7 @@ public sealed class TopologyRunTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task The_failover_command_completes_after_the_roles_have_changed(RedisMode mode, string summary)
     {
         Assert.NotEmpty(summary);
@@ -81,6 +82,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_master_that_is_restarted_quickly_still_has_its_data()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
@@ -92,6 +94,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Writes_to_the_old_master_after_a_manual_promotion_survive_its_restart()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));

@@ -145,6 +145,7 @@ public sealed class CheckTests
     [InlineData(0.2, 0)]
     [InlineData(1, 4)]
     [InlineData(4, 54)]
+    [Trait("Duration", "Long")]
     public void Random_traffic_and_rare_request_failures_raise_no_false_alarm(double meanGap, int maxUnwatched)
     {
         var outcomes = Enumerable.Range(0, 100).Select(seed =>
@@ -158,16 +159,18 @@ public sealed class CheckTests
 
             var drill = new SimulatedDrill(Next).Trial(Next);
             var outcome = (drill.Result.Outcome == DrillOutcome.Passed ? drill : drill.Control().Trial(Next)).Report.Outcome;
-            return (Healthy: outcome, Stopped: new SimulatedDrill(Next).Trial(time => Next(time) with { Writes = 0 }).Report);
+            return (Healthy: outcome, Stopped: new SimulatedDrill(Next).Trial(time => Next(time) with { Writes = 0 }));
         }).ToArray();
 
         Assert.DoesNotContain(DrillOutcome.Failed, outcomes.Select(one => one.Healthy));
         Assert.InRange(outcomes.Count(one => one.Healthy == DrillOutcome.Passed), 98, 100);
 
-        // If the writes stop, the app can pass only because they were too sparse for the baseline, and the report must say so.
-        var missed = outcomes.Select(one => one.Stopped).Where(report => report.Outcome == DrillOutcome.Passed).ToArray();
+        // An app whose writes stop can pass only if they were too sparse for the baseline. If it saw any, a warning names them.
+        var missed = outcomes.Select(one => one.Stopped).Where(drill => drill.Report.Outcome == DrillOutcome.Passed).ToArray();
         Assert.InRange(missed.Length, 0, maxUnwatched);
-        Assert.All(missed, report => Message.Names(string.Join('\n', report.Warnings), $"{Behavior.Write}"));
+        Assert.All(
+            missed.Where(drill => drill.Judge.Timeline.Apps[0].Signals.Contains(Behavior.Write)),
+            drill => Message.Names(string.Join('\n', drill.Report.Warnings), $"{Behavior.Write}"));
     }
 
     private static AppSample Has(ConnectionCounts connections) => new(0) { Connections = connections };

@@ -15,6 +15,7 @@ public sealed class StandaloneDrillTests : IDisposable
     [InlineData("cash", "one of: cache")]
     [InlineData("--requests Missing.http", "Missing.http doesn't exist")]
     [InlineData("cache --operation publish", "publishing")]
+    [Trait("Duration", "Long")]
     public async Task A_bad_argument_exits_with_3_before_anything_starts(string arguments, string advice)
     {
         var output = await RunAsync(3, $"--drill {arguments}");
@@ -24,6 +25,7 @@ public sealed class StandaloneDrillTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_pass_exits_with_0_despite_a_finished_job_and_an_unrelated_failure()
     {
         var output = await RunAsync(0, $"--drill {ShortDrill} --jobs worker", worker: "true");

@@ -15,6 +15,7 @@ public sealed class AzureResourceTests : IDisposable
     public void Dispose() => _project.Dispose();
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_raft_group_and_its_app_get_a_built_image_the_dashboard_and_shared_keys()
     {
         await _project.PublishAsync(builder => builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null)

@@ -30,6 +30,7 @@ public sealed class EscapingTests : IDisposable
     public void Dispose() => _application.Dispose();
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Docker_compose_reads_variables_and_arguments_as_they_were_written()
     {
         await _application.PublishAsync("compose", builder => AddTexts(builder, hasParameter: true));

@@ -22,6 +22,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_restore_recovers_keys_TTLs_users_functions_and_deduplicated_replies_from_snapshot_and_log()
     {
         using var old = await StartAsync();

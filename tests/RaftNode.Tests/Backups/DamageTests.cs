@@ -57,6 +57,7 @@ public sealed class DamageTests : IDisposable
 
     [Theory]
     [MemberData(nameof(DamageKinds))]
+    [Trait("Duration", "Long")]
     public async Task Damaged_log_objects_are_copied_again_and_no_restore_point_is_lost(Damage damage)
     {
         using var leader = await StartAsync();

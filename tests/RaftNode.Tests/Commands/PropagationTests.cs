@@ -206,6 +206,7 @@ public sealed class PropagationTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Duration", "Long")]
     public void Replaying_propagated_commands_produces_the_same_data(int seed)
     {
         var random = new Random(seed);

@@ -105,6 +105,7 @@ public sealed class ClientLimitsTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_client_that_pipelines_before_reading_receives_all_replies()
     {
         const int Replies = 600;

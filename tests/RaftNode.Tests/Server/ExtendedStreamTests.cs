@@ -56,6 +56,7 @@ public sealed class ExtendedStreamTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Stream_state_survives_a_failover_and_a_restart_from_a_snapshot()
     {
         await using var group = await RaftGroupServers.FormAsync(2, "--raft.election-timeout", "3600000");

@@ -23,6 +23,7 @@ public sealed class DistributedCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task Entries_are_written_read_and_removed(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -44,6 +45,7 @@ public sealed class DistributedCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task An_entry_expires_on_time_and_access_resets_its_sliding_expiration(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -73,6 +75,7 @@ public sealed class DistributedCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task HybridCache_keeps_working_during_a_failover_and_shares_entries_again_afterward(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -98,6 +101,7 @@ public sealed class DistributedCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task Writes_and_reads_move_to_the_new_master_after_the_old_master_is_killed(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);

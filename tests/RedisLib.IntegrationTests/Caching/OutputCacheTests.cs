@@ -22,6 +22,7 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task Responses_are_cached_until_they_expire_or_are_evicted_by_tag(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -49,6 +50,7 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task A_tag_drops_expired_responses_and_outlives_its_last_response(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -71,6 +73,7 @@ public sealed class OutputCacheTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task Pages_are_served_during_a_failover_and_shared_again_afterward(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);

@@ -220,6 +220,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_64_MB_value_round_trips_alongside_a_small_command()
     {
         await using var server = await RedisProcess.StartAsync();

@@ -39,6 +39,7 @@ public sealed class LeaderDeathTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_held_lock_survives_the_death_of_the_leader()
     {
         await using var group = await RaftGroup.CreateAsync(WithLongTimeout);
@@ -70,6 +71,7 @@ public sealed class LeaderDeathTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_lock_becomes_free_even_if_the_leader_dies_during_the_release()
     {
         await using var group = await RaftGroup.CreateAsync(WithLongTimeout);

@@ -35,6 +35,7 @@ public sealed class LockTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task A_held_lock_is_renewed_beyond_its_initial_lease(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -50,6 +51,7 @@ public sealed class LockTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task A_dead_owner_loses_its_lock_when_the_lease_expires(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);

@@ -14,6 +14,7 @@ public sealed class PausedMasterTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public Task A_pending_write_to_a_paused_master_fails_after_a_failover(RedisMode mode) => CheckAsync(mode, resumes: false);
 
     /// <summary>

@@ -12,6 +12,7 @@ public sealed class RandomReadTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task Random_reads_are_spread_evenly_over_the_master_and_the_replicas_of_the_key(RedisMode mode)
     {
         await using var topology = mode == RedisMode.Cluster

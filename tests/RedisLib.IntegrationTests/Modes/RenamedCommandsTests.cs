@@ -38,6 +38,7 @@ public sealed class RenamedCommandsTests
 
     [Theory]
     [MemberData(nameof(Renamed))]
+    [Trait("Duration", "Long")]
     public async Task Writes_and_reads_succeed_and_the_renamed_command_is_logged_at_most_once(RedisMode mode, string command, bool isLogged)
     {
         await using var servers = await StartAsync(mode, command);

@@ -14,6 +14,7 @@ public sealed class RestrictedCommandsTests
     [InlineData(RedisMode.MasterReplica, Documented)]
     [InlineData(RedisMode.Sentinel, Documented)]
     [InlineData(RedisMode.Cluster, $"{Documented} +cluster|slots +cluster|nodes +readonly +asking")]
+    [Trait("Duration", "Long")]
     public async Task A_restricted_user_writes_to_masters_and_reads_from_replicas(RedisMode mode, string documented)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

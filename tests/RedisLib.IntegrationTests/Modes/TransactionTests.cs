@@ -9,6 +9,7 @@ public sealed class TransactionTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task A_transaction_returns_a_reply_for_each_command(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -25,6 +26,7 @@ public sealed class TransactionTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task No_command_runs_if_one_is_rejected_while_queuing(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);
@@ -39,6 +41,7 @@ public sealed class TransactionTests
 
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
+    [Trait("Duration", "Long")]
     public async Task A_repeatable_transaction_runs_on_the_new_master_after_a_failover(RedisMode mode)
     {
         await using var topology = await AnyTopology.CreateAsync(mode);

@@ -21,6 +21,7 @@ public sealed class WaitForReplicasTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_write_completes_only_after_a_replica_acknowledges_it(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

@@ -13,6 +13,7 @@ public sealed class WriteTrackerTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_written_key_is_read_from_the_master_until_the_replicas_have_it(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
@@ -42,6 +43,7 @@ public sealed class WriteTrackerTests
 
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_write_in_flight_when_the_master_dies_is_retried_only_if_the_new_master_lacks_it(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

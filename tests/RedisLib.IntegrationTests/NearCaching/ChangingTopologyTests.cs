@@ -10,6 +10,7 @@ public sealed class ChangingTopologyTests
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
+    [Trait("Duration", "Long")]
     public async Task The_cache_follows_a_failover(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

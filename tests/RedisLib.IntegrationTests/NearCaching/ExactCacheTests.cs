@@ -10,12 +10,14 @@ namespace RedisLib.IntegrationTests.NearCaching;
 public sealed class ExactCacheTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public Task No_read_is_stale_after_a_write() => AssertFreshReadAfterAsync((_, _) => Task.CompletedTask);
 
     [Fact]
     public Task No_read_is_stale_after_the_invalidation_connection_hangs() => AssertFreshReadAfterAsync((_, links) => Task.Run(links.Hang));
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task No_read_is_stale_after_the_leader_closes_client_connections() =>
         AssertFreshReadAfterAsync((group, _) => SendToLeaderAsync(group, "CLIENT", "KILL", "TYPE", "NORMAL"));
 
@@ -24,6 +26,7 @@ public sealed class ExactCacheTests
         AssertFreshReadAfterAsync((group, _) => SendToLeaderAsync(group, "RAFT.TRANSFER_LEADER"));
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task No_read_is_stale_after_the_leader_stops_responding() =>
         AssertFreshReadAfterAsync(async (group, _) => (await group.Servers.LeaderAsync()).Pause());
 

@@ -14,7 +14,7 @@ public sealed class NodeConnectionTests
     /// A connect timeout that is long enough for the first attempt on a busy machine. Tests that expect the connection to fail wait for the
     /// full timeout.
     /// </summary>
-    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(3);
 
     private static RedisCommand Get { get; } = RedisCommand.Create("GET", "k");
 

@@ -13,6 +13,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
     public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_near_cache_passes_but_does_not_excuse_another_cache()
     {
         await using var app = new CheckedApp(shared.Cache, isCounter: true, options => options with { NearCache = new() });
@@ -65,6 +66,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
     [InlineData("monitor", false)]
     [InlineData("command", false)]
     [InlineData("client|kill", true)]
+    [Trait("Duration", "Long")]
     public async Task A_denied_command_causes_a_warning_but_does_not_fail_a_correct_app(string command, bool usesNearCache)
     {
         await using var app = new CheckedApp(
@@ -114,6 +116,7 @@ public sealed class MisleadingAppTests(FaultyReplication shared) : IAsyncLifetim
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_race_that_only_the_fault_exposes_fails_the_control()
     {
         // The fault delays every request beyond the write timeout, so that the requests read and overwrite the same value.

@@ -34,7 +34,10 @@ public sealed class PrimaryRelayTests
 
         var recovery = new TaskCompletionSource<TopologyDescription>();
         (observation, checks) = (recovery.Task, 0);
-        (await SendAsync(1)).Dispose();
+        using var impatient = await SendAsync(1);
+
+        // Dispose alone doesn't close the connection while a process that another test is starting holds a copy of the descriptor.
+        impatient.Shutdown(SocketShutdown.Both);
         await Eventually.Is(() => Volatile.Read(ref checks) > 0);
         recovery.SetResult(up);
         using var patient = await SendAsync(2);

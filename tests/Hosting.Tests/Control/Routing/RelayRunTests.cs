@@ -18,6 +18,7 @@ public sealed class RelayRunTests
     [InlineData(RedisMode.MasterReplica, true)]
     [InlineData(RedisMode.Sentinel, false)]
     [InlineData(RedisMode.Raft, false)]
+    [Trait("Duration", "Long")]
     public async Task A_plain_client_gets_no_error_reply_and_no_duplicate_write_in_a_planned_failover(RedisMode mode, bool tls)
     {
         await using var application = await StartAsync(mode, tls);
@@ -76,6 +77,7 @@ public sealed class RelayRunTests
     [Theory]
     [InlineData(CommandNames.Kill)]
     [InlineData(CommandNames.Pause)]
+    [Trait("Duration", "Long")]
     public async Task A_request_is_discarded_if_its_client_gives_up_while_there_is_no_primary(string fault)
     {
         await using var application = await StartWithoutPasswordAsync();

@@ -16,6 +16,7 @@ public sealed class FaultRunTests
     private static readonly RedisCommand Increment = RedisCommand.Create("INCR", "counter");
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task Every_fault_takes_effect_and_ends() => CheckEveryFaultAsync(tls: true, RedisRuntime.Process);
 
     [Fact]

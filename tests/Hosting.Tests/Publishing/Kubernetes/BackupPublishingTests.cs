@@ -38,6 +38,7 @@ public sealed class BackupPublishingTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Compose_mounts_the_backup_volume_in_every_node()
     {
         using var application = new PublishedApp();

@@ -9,6 +9,7 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftMemberRunTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_spare_node_does_not_affect_health_and_can_be_added_as_a_voter()
     {
         await using var application = await StartAsync(spareNodes: 1);
@@ -30,6 +31,7 @@ public sealed class RaftMemberRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_removed_leader_transfers_leadership_and_can_rejoin_with_a_new_ID()
     {
         await using var application = await StartAsync();
@@ -56,6 +58,7 @@ public sealed class RaftMemberRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Starting_a_spare_node_adds_it_to_the_group_so_that_it_can_replace_a_dead_node()
     {
         await using var application = await StartAsync(spareNodes: 1);
@@ -108,6 +111,7 @@ public sealed class RaftMemberRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_node_that_comes_back_without_its_data_is_a_member_again()
     {
         await using var application = await StartAsync();

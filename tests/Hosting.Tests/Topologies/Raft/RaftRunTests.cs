@@ -11,6 +11,7 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftRunTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_group_forms_becomes_healthy_and_reports_roles_terms_and_lag()
     {
         await using var application = await StartStableAsync();
@@ -52,6 +53,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Leadership_can_be_transferred_to_a_follower_but_not_to_the_current_leader()
     {
         await using var application = await StartStableAsync();
@@ -64,6 +66,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_killed_leader_is_replaced_and_comes_back_as_a_follower()
     {
         await using var application = await StartAsync();
@@ -82,6 +85,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_paused_leader_is_replaced_and_resumes_as_a_follower()
     {
         await using var application = await StartAsync();
@@ -112,6 +116,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Without_a_majority_the_group_is_unhealthy()
     {
         await using var application = await StartAsync();
@@ -127,6 +132,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Every_node_takes_a_snapshot_and_the_show_command_lists_all_nodes()
     {
         await using var application = await StartStableAsync();

@@ -12,6 +12,7 @@ public sealed class ForcedFailoverRunTests
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task A_partitioned_master_is_replaced_by_force_and_demoted_after_the_heal() => CheckAsync(onRaftNode: false, replicas: 1);
 
     [Fact]

@@ -10,6 +10,7 @@ public sealed class HyperLogLogTests
     [InlineData(100)]
     [InlineData(10_000)]
     [InlineData(200_000)]
+    [Trait("Duration", "Long")]
     public void The_estimate_is_within_three_percent(int count)
     {
         for (var i = 0; i < count; i++)

@@ -30,6 +30,7 @@ public sealed class RecordedServerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Servers))]
+    [Trait("Duration", "Long")]
     public void The_RDB_file_and_every_AOF_variant_load_with_the_same_digest(string name)
     {
         Unpack(name);

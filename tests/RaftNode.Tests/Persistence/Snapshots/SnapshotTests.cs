@@ -15,6 +15,7 @@ public sealed class SnapshotTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Duration", "Long")]
     public void A_snapshot_captures_the_data_at_its_start_despite_concurrent_writes(int seed)
     {
         var random = new Random(seed);
@@ -92,6 +93,7 @@ public sealed class SnapshotTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Duration", "Long")]
     public void Pending_entries_can_be_added_changed_and_removed_during_a_snapshot(int seed)
     {
         // The placeholders are a group number, a consumer number and an entry number.
@@ -151,6 +153,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_million_pending_entries_are_written_incrementally()
     {
         const int Count = 1_000_000;

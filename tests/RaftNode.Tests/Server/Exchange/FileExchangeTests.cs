@@ -65,6 +65,7 @@ public sealed class FileExchangeTests : IDisposable
     [Theory]
     [InlineData("yes")]
     [InlineData("no")]
+    [Trait("Duration", "Long")]
     public async Task AOF_files_round_trip_between_RaftNode_and_Redis(string hasRdbBase)
     {
         // Disable automatic AOF rewrites, which would conflict with the rewrites that the test starts.

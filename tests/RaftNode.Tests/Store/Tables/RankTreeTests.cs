@@ -28,6 +28,7 @@ public sealed class RankTreeTests : IDisposable
     [InlineData(1)]
     [InlineData(50)]
     [InlineData(1_000_000)]
+    [Trait("Duration", "Long")]
     public void The_tree_matches_a_SortedSet_under_random_operations(int scores)
     {
         var random = new Random(5);

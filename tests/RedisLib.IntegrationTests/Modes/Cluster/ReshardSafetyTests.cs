@@ -15,6 +15,7 @@ public sealed class ReshardSafetyTests
     private static readonly string[] SmallCache = ["maxmemory 20mb", "maxmemory-policy allkeys-lru", "repl-backlog-size 16kb"];
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task A_move_is_rolled_back_if_its_data_grows() => GrowWhileMovingAsync(executable: null);
 
     [ServerFact(CurrentServers.Redis)]
@@ -26,6 +27,7 @@ public sealed class ReshardSafetyTests
     public Task A_move_on_Valkey_9_is_rolled_back_if_its_data_grows() => GrowWhileMovingAsync(CurrentServers.Find(CurrentServers.Valkey));
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task An_open_slot_that_does_not_fit_moves_back() => ReturnOpenSlotAsync(executable: null);
 
     [ServerFact(CurrentServers.Redis)]
@@ -39,6 +41,7 @@ public sealed class ReshardSafetyTests
     [Theory]
     [InlineData("proto-max-bulk-len 1mb", "client-query-buffer-limit 1mb", "rename-command KEYS \"\"")]
     [InlineData("rename-command CONFIG \"\"", "rename-command FLUSHALL \"\"", "rename-command MEMORY \"\"")]
+    [Trait("Duration", "Long")]
     public async Task A_hardened_cluster_moves_a_large_key_and_its_library(string first, string second, string third)
     {
         await using var topology = await CreateAsync(executable: null, first, second, third);

@@ -13,6 +13,7 @@ public sealed class ReshardTests
     private static readonly RedisProcessOptions Server = new() { Password = "secret", ConfigLines = ["repl-diskless-sync-delay 0"] };
 
     [Fact]
+    [Trait("Duration", "Long")]
     public Task A_replica_becomes_a_shard_and_leaves_again_without_failing_or_losing_a_write() => GrowAndShrinkAsync(Server, "migrate");
 
     [ServerFact(CurrentServers.Redis)]
@@ -42,6 +43,7 @@ public sealed class ReshardTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_former_replica_that_has_the_epoch_of_a_master_can_become_a_shard()
     {
         await using var servers = await ClusterServers.StartAsync(masters: 2, replicasPerMaster: 0);
@@ -76,6 +78,7 @@ public sealed class ReshardTests
     [InlineData("neither")]
     [InlineData("source")]
     [InlineData("target")]
+    [Trait("Duration", "Long")]
     public async Task An_interrupted_move_is_finished_even_if_one_side_has_failed_over(string killed)
     {
         await using var topology = await CreateAsync();
@@ -130,6 +133,7 @@ public sealed class ReshardTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Canceling_leaves_no_slot_open_and_a_second_call_continues()
     {
         await using var topology = await CreateAsync();

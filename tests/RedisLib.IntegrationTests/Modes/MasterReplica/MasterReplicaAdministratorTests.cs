@@ -25,6 +25,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Formation_waits_for_a_loading_server_and_makes_it_master_if_it_has_the_most_keys()
     {
         const int Keys = 50_000;

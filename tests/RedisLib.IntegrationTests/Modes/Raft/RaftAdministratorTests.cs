@@ -42,6 +42,7 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Forming_again_changes_nothing_even_after_all_nodes_restart()
     {
         await using var servers = await RaftGroupServers.StartAsync(3);
@@ -69,6 +70,7 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task No_group_is_bootstrapped_while_a_server_is_down()
     {
         await using var servers = await InProcess.StartNodesAsync(3);

@@ -22,6 +22,7 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Pipelined_writes_to_a_key_keep_their_order_when_the_leader_dies()
     {
         await using var group = await RaftGroup.CreateAsync(TestTimeouts.WithLongTimeouts);
@@ -122,6 +123,7 @@ public sealed class RaftConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Calls_time_out_without_a_quorum_and_a_write_reports_an_unknown_outcome()
     {
         await using var group = await RaftGroup.CreateAsync(TestTimeouts.WithShortTimeout);

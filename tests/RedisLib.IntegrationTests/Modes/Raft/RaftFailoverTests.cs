@@ -67,6 +67,7 @@ public sealed class RaftFailoverTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_pending_write_to_a_paused_leader_is_completed_by_the_new_leader()
     {
         await using var group = await RaftGroup.CreateAsync(options =>
@@ -83,6 +84,7 @@ public sealed class RaftFailoverTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Reads_from_replicas_never_go_back_in_time_across_a_failover()
     {
         await using var group = await RaftGroup.CreateAsync(options => WithLongTimeout(options) with { ReadFrom = ReadPreference.Replica });

@@ -167,6 +167,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_leftover_write_fence_is_removed_once_the_old_master_responds_as_a_replica()
     {
         await using var servers = await SentinelServers.StartAsync();
@@ -191,6 +192,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Restoring_replica_priorities_does_not_throw_if_the_preferred_replica_is_dead()
     {
         await using var servers = await SentinelServers.StartAsync();

@@ -50,6 +50,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_old_master_serves_reads_as_a_replica_when_it_comes_back()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync(replicas: 1));
@@ -66,6 +67,7 @@ public sealed class SentinelConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_replaced_master_that_resumes_gets_no_writes_and_serves_reads_once_it_is_a_replica()
     {
         await using var topology = await FormedTopology.CreateAsync(await SentinelServers.StartAsync());

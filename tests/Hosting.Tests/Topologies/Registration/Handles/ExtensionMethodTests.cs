@@ -22,6 +22,7 @@ public sealed class ExtensionMethodTests
 
     [Theory]
     [MemberData(nameof(Methods))]
+    [Trait("Duration", "Long")]
     public async Task A_method_has_the_expected_result_before_an_upgrade_after_an_upgrade_and_on_a_topology(string method)
     {
         var expectation = MethodExpectations.All[method];

@@ -15,6 +15,7 @@ namespace Hosting.Tests.Topologies.Registration.Handles;
 public sealed class StartupRunTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Nodes_honor_explicit_start_and_dependencies_and_events_reach_the_Redis_resource()
     {
         var events = new ConcurrentQueue<string>();
@@ -175,6 +176,7 @@ public sealed class StartupRunTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public async Task The_repl_command_line_connects_and_authenticates(bool tls)
     {
         await using var application = await TestApplication.StartAsync(builder => builder.AddRedisServer("cache").WithTls(tls).WithRepl());

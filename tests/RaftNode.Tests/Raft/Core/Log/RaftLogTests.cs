@@ -7,6 +7,7 @@ public sealed class RaftLogTests
 {
     /// <summary>Compares the log with a plain list of entries across random append, truncate, compact and release operations.</summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public void The_log_matches_a_list_model_under_random_operations()
     {
         for (var seed = 0; seed < 200; seed++)

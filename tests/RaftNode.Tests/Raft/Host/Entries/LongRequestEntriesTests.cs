@@ -14,6 +14,7 @@ public sealed class LongRequestEntriesTests
     private const long Time = 1_700_000_000_123;
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void Nodes_read_the_same_requests_whether_or_not_the_arguments_were_sent_in_chunks()
     {
         var named = 0;

@@ -92,6 +92,7 @@ public sealed class RetryTableTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_client_that_acknowledges_nothing_is_rejected_until_it_does()
     {
         var sequence = 0L;

@@ -113,6 +113,7 @@ public sealed class MessageCodecTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Duration", "Long")]
     public void J21_F10_corrupt_input_either_decodes_or_throws_PeerProtocolException(string kind)
     {
         var bytes = SampleMessages.ToBytes(

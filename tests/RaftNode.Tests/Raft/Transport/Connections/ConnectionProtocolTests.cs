@@ -112,6 +112,7 @@ public sealed class ConnectionProtocolTests
         () => _pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, 1, 2, 3)));
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void J21_F10_stream_corruption_never_produces_a_message_that_was_not_sent()
     {
         var sent = SampleMessages.OfEachKind.Concat([SampleMessages.Append(1, 2, 100_000)]).ToList();

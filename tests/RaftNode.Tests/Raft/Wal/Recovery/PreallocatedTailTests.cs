@@ -17,6 +17,7 @@ public sealed class PreallocatedTailTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public void A_torn_unsynced_batch_is_discarded_without_reporting_corruption(bool hasOldBytes)
     {
         var (disk, term, before, end) = CreateDisk();

@@ -86,6 +86,7 @@ public sealed class TornLogTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void Any_corrupted_byte_is_either_reported_or_harmless()
     {
         var disk = CreateDisk();

@@ -90,6 +90,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_power_loss_at_any_step_leaves_either_the_old_or_the_new_snapshot()
     {
         for (var seed = 0; seed < 1000; seed++)
@@ -167,6 +168,7 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_power_loss_during_a_snapshot_compaction_or_reset_loses_no_entries()
     {
         // Covers scenario J13 in docs/reference/scenarios.md.

@@ -22,6 +22,7 @@ public sealed class EvictionTests
     [InlineData("volatile-lfu")]
     [InlineData("volatile-random")]
     [InlineData("volatile-ttl")]
+    [Trait("Duration", "Long")]
     public async Task Writes_succeed_at_the_memory_limit_by_evicting_keys(string policy)
     {
         await using var server = await StartAsync(policy);

@@ -103,6 +103,7 @@ public sealed class MemoryBudgetTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Many_clients_that_send_large_pipelines_before_they_read_take_turns_and_stay_within_the_budget()
     {
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "128mb");

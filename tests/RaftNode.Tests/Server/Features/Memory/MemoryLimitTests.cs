@@ -31,6 +31,7 @@ public sealed class MemoryLimitTests
     ];
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Writes_of_every_type_are_rejected_at_the_limit_while_reads_and_deletes_succeed()
     {
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", $"{LimitMegabytes}mb");

@@ -30,6 +30,7 @@ public sealed class MemoryReleaseTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Memory_of_deleted_keys_is_returned_to_the_OS_and_other_keys_stay_intact()
     {
         await using var server = await RaftNodeProcess.StartAsync("--enable-debug-command", "yes");

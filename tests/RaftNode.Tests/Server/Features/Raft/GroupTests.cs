@@ -404,6 +404,7 @@ public sealed class GroupTests
     [Theory]
     [InlineData(null)]
     [InlineData("SHUTDOWN")]
+    [Trait("Duration", "Long")]
     public async Task A_leader_transfers_leadership_before_it_shuts_down(string? command)
     {
         await using var group = await RaftGroupServers.FormAsync(3, InProcess.LongElectionTimeout);

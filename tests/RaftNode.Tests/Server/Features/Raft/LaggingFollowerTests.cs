@@ -17,6 +17,7 @@ public sealed class LaggingFollowerTests
     private const long FarAhead = 1000;
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_read_is_redirected_to_the_leader_if_the_follower_does_not_catch_up()
     {
         var round = 0L;

@@ -40,6 +40,7 @@ public sealed class NodeAddressChangeTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Nodes_that_all_changed_address_reconnect_after_a_JOIN()
     {
         await using var group = await InProcess.FormGroupAsync();

@@ -8,6 +8,7 @@ public sealed class NodeShutdownTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Duration", "Long")]
     public async Task A_stopping_node_serves_its_clients_until_they_have_moved(bool isLeader)
     {
         await using var group = await RaftGroupServers.FormAsync(

@@ -84,6 +84,7 @@ public sealed class AppendOnlyTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void An_incomplete_tail_is_truncated_at_any_length()
     {
         var whole = TestAofDirectory.Bytes(SetA + IncrementA + Transaction + IncrementA);
@@ -168,6 +169,7 @@ public sealed class AppendOnlyTests : IDisposable
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_flipped_bit_is_either_rejected_or_loaded_as_valid_data()
     {
         var whole = TestAofDirectory.Bytes(SetA + Transaction + IncrementA);

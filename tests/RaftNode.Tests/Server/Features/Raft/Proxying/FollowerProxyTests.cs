@@ -175,6 +175,7 @@ public sealed class FollowerProxyTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Read_transactions_wait_for_a_leader_without_blocking_other_clients()
     {
         await using var group = await InProcess.FormGroupAsync(3, Forwarding);
