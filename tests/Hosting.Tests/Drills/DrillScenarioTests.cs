@@ -13,6 +13,9 @@ public sealed class DrillScenarioTests
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(3);
 
+    /// <summary>The duration of the baseline. Each third has three writes, so one late write doesn't make the traffic irregular.</summary>
+    private static readonly TimeSpan Baseline = TimeSpan.FromSeconds(9);
+
     [Fact]
     public async Task A_client_with_TLS_receives_the_real_error_of_each_scenario()
     {
@@ -40,7 +43,7 @@ public sealed class DrillScenarioTests
 
         var report = await application.DrillAsync(
             [.. DrillScenario.All, new(new Harmless())],
-            drill => (drill.Traffic, drill.Baseline, drill.OutageDuration) = (WriteAsync, Shortest, Shortest));
+            drill => (drill.Traffic, drill.Baseline, drill.OutageDuration) = (WriteAsync, Baseline, Shortest));
 
         // A scenario passes only if it proves that its fault took effect.
         report.AssertResults("(traffic) harmless Inconclusive");
@@ -56,7 +59,7 @@ public sealed class DrillScenarioTests
         2,
         builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>
         {
-            (drill.Baseline, drill.OutageDuration) = (Shortest, 3 * Shortest);
+            (drill.Baseline, drill.OutageDuration) = (Baseline, 3 * Shortest);
             drill.Scenarios = [DrillScenario.PrimaryCrash, DrillScenario.NodeReplacement];
         }));
 
