@@ -24,7 +24,7 @@ public static class RedisDrillExtensions
     public static IResourceBuilder<T> WithDrill<T>(this IResourceBuilder<T> builder, Action<DrillOptions> configure)
         where T : RedisTopologyResource => Add(builder, configure);
 
-    /// <summary>Shows the results of two versions of an app side by side in the drills of an <c>AddRedis</c> resource.</summary>
+    /// <summary>Configures the drills of an <c>AddRedis</c> resource to compare two versions of an app side by side.</summary>
     /// <remarks>
     /// A drill starts both apps if they aren't running, and runs its scenarios in the order in which you list them. Use <c>WithDrill</c>
     /// to send both the same requests. A later call replaces an earlier one. This method doesn't change what is published.

@@ -88,7 +88,7 @@ static byte[]? ReadDebugInformation(MetadataReader symbols, EntityHandle owner, 
     symbols.GetCustomDebugInformation(owner).Select(symbols.GetCustomDebugInformation)
         .Where(item => symbols.GetGuid(item.Kind) == kind).Select(item => symbols.GetBlobBytes(item.Value)).FirstOrDefault();
 
-// The packages that contain RaftNode also contain its third-party dependencies.
+// Determines whether a file is built from this repository. Packages that bundle RaftNode also contain third-party assemblies.
 static bool IsOwnFile(string name) => name.Split('.')[0] is "RedisLib" or "RedisTopologies" or "RaftNode";
 
 IEnumerable<(string Name, Stream Content)> ReadFiles(string packagePattern, string extension)

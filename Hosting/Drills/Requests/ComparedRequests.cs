@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Drills.Requests;
 
-/// <summary>Gives both apps of a comparison the same traffic.</summary>
+/// <summary>Assigns a drill's requests to the two apps that it compares.</summary>
 internal static class ComparedRequests
 {
     /// <summary>Assigns each request that names no resource to both apps, and warns if the apps still have different requests.</summary>
