@@ -20,7 +20,8 @@ public sealed class DrillOptions
 
     /// <summary>
     /// Gets or sets how long the apps are watched before the first fault, from 3 seconds to 10 minutes. The default is 12 seconds. Work is
-    /// judged only if it recurs throughout this time, so use more than twice the interval of the slowest work.
+    /// judged only if it recurs throughout this time, so use more than twice the interval of the slowest work. Infrequent writes
+    /// can extend it to at most a minute.
     /// </summary>
     public TimeSpan Baseline { get; set => field = Validate(value); } = TimeSpan.FromSeconds(12);
 

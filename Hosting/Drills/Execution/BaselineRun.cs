@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -56,6 +57,21 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
             DiscardBaseline();
             await RecordPhaseAsync("Recording the baseline again, because a request was slow or irregular.", cancellationToken)
                 .ConfigureAwait(false);
+        }
+
+        await ExtendAsync(judge.Timeline.Phases[^1], cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ExtendAsync(Phase baseline, CancellationToken cancellationToken)
+    {
+        var round = options.Baseline.TotalSeconds;
+        while (baseline.End is { } end
+            && judge.Timeline.Apps.Any(app => BaselineLength.NeedsAnotherRound(app, app.GetPeriod(baseline.Start, end), round)))
+        {
+            progress.Begin("Extending the baseline to watch infrequent work.");
+            await session.RecordForAsync(round, cancellationToken).ConfigureAwait(false);
+            baseline.End = session.Recorder.Now;
+            UpdateApps();
         }
     }
 

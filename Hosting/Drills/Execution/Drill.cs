@@ -62,6 +62,9 @@ internal sealed class Drill
     /// <summary>Gets the seconds for which the apps must run without a fault to confirm the findings, or null if there's no need.</summary>
     private double? ControlAge => Progress.Verdicts.Max(verdict => verdict.ControlAge);
 
+    /// <summary>Gets the length of the baseline in seconds, including any extension.</summary>
+    private double BaselineTime => Timeline.GetCompleted(PhaseKind.Baseline).Sum(phase => phase.End!.Value - phase.Start);
+
     /// <summary>Throws if no selected scenario applies, a journey is incomplete, or keys would be deleted from real data.</summary>
     public static void Validate(TopologyPlan plan, DrillOptions options)
     {
@@ -143,7 +146,7 @@ internal sealed class Drill
             await RunTrialAsync(scenario, $"Repeating {scenario} to confirm a finding.", cancellationToken).ConfigureAwait(false);
         }
 
-        var limit = ControlTime.Max + _options.Baseline.TotalSeconds + _options.OutageDuration.TotalSeconds;
+        var limit = ControlTime.Max + BaselineTime + _options.OutageDuration.TotalSeconds;
         if (Progress.Verdicts.Select(verdict => verdict.ControlAge).Where(age => age <= limit).Max() is { } longest)
         {
             await RunControlAsync(longest, cancellationToken).ConfigureAwait(false);
@@ -171,7 +174,7 @@ internal sealed class Drill
         await RestartAsync(cancellationToken).ConfigureAwait(false);
         Progress.Begin("Watching the apps without a fault to confirm a finding.");
         var remaining = age - (_session.Recorder.Now - _session.Control.StartTime) + AppSample.Interval;
-        var seconds = new[] { remaining, ControlTime.Min, _options.Baseline.TotalSeconds }.Max();
+        var seconds = new[] { remaining, ControlTime.Min, BaselineTime }.Max();
         await _session.RecordAsync(Timeline, PhaseKind.Control, seconds, cancellationToken).ConfigureAwait(false);
         Progress.Update();
         _needsRestart = _session.Apps.Any(app => app.HasExited);

@@ -135,9 +135,14 @@ internal sealed class DrillSession(
     {
         var phase = new Phase(kind, Recorder.Now) { HasFreshData = kind == PhaseKind.Baseline || Servers.IsCopy };
         timeline.Phases.Add(phase);
-        await RecordUntilAsync(() => Recorder.Now - phase.Start > seconds - (AppSample.Interval / 2), cancellationToken)
-            .ConfigureAwait(false);
+        await RecordForAsync(seconds, cancellationToken).ConfigureAwait(false);
         phase.End = Recorder.Now;
+    }
+
+    public Task RecordForAsync(double seconds, CancellationToken cancellationToken)
+    {
+        var end = Recorder.Now + seconds - (AppSample.Interval / 2);
+        return RecordUntilAsync(() => Recorder.Now > end, cancellationToken);
     }
 
     private void Start(List<RequestLoop> loops)

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Drills.Judging;
 /// <summary>Runs the checks on a timeline, which may still be growing. It caches the results for the completed phases.</summary>
 internal sealed class Judge(DrillTimeline timeline)
 {
-    private readonly Dictionary<(string App, double LastRun), Baseline> _baselines = [];
+    private readonly Dictionary<(string App, double? End), Baseline> _baselines = [];
     private readonly Dictionary<(Baseline Baseline, double Start), Assessment> _assessments = [];
 
     public DrillTimeline Timeline => timeline;
@@ -23,8 +23,8 @@ internal sealed class Judge(DrillTimeline timeline)
             .. timeline.GetCompleted(PhaseKind.Baseline),
             .. timeline.GetCompleted(PhaseKind.Control).Where(control => control.HasFreshData && control.Start < time),
         ];
-        return _baselines.GetValueOrDefault((app.Name, runs[^1].Start))
-            ?? (_baselines[(app.Name, runs[^1].Start)] = new(app, [.. runs.Select(run => app.GetPeriod(run.Start, run.End!.Value))]));
+        return _baselines.GetValueOrDefault((app.Name, runs[^1].End))
+            ?? (_baselines[(app.Name, runs[^1].End)] = new(app, [.. runs.Select(run => app.GetPeriod(run.Start, run.End!.Value))]));
     }
 
     /// <summary>Assesses an app at a point in a running trial.</summary>

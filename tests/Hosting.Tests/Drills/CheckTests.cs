@@ -143,8 +143,8 @@ public sealed class CheckTests
 
     [Theory]
     [InlineData(0.2, 0)]
-    [InlineData(1, 4)]
-    [InlineData(4, 54)]
+    [InlineData(1, 0)]
+    [InlineData(4, 8)]
     [Trait("Duration", "Long")]
     public void Random_traffic_and_rare_request_failures_raise_no_false_alarm(double meanGap, int maxUnwatched)
     {
@@ -171,6 +171,23 @@ public sealed class CheckTests
         Assert.All(
             missed.Where(drill => drill.Judge.Timeline.Apps[0].Signals.Contains(Behavior.Write)),
             drill => Message.Names(string.Join('\n', drill.Report.Warnings), $"{Behavior.Write}"));
+    }
+
+    [Theory]
+    [InlineData(12, false, false, new double[0])]
+    [InlineData(12, false, true, new[] { 2.0, 6, 10 })]
+    [InlineData(12, true, false, new[] { 2.0 })]
+    [InlineData(24, false, false, new[] { 1.0, 2, 3 })]
+    [InlineData(24, false, true, new[] { 7.0, 22 })]
+    [InlineData(36, false, true, new[] { 11.0, 12, 13, 30 })]
+    public void The_baseline_is_extended_while_an_unwatched_write_recurs(int seconds, bool fillsCache, bool isWatched, double[] writes)
+    {
+        var miss = (Behavior.Read with { Kind = SignalKind.Miss }, fillsCache ? 1 : 0);
+
+        var judge = new SimulatedDrill(time => writes.Contains(time) ? new() { Writes = 1, Other = miss } : new() { Writes = 0 }).Judge;
+
+        var baseline = judge.GetBaseline(judge.Timeline.Apps[0]);
+        Assert.Equal((seconds, isWatched), (baseline.First.Duration, baseline.WatchesWrites));
     }
 
     private static AppSample Has(ConnectionCounts connections) => new(0) { Connections = connections };

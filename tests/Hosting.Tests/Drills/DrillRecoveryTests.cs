@@ -14,6 +14,9 @@ public sealed class DrillRecoveryTests
         ("stream-group", "stops-acknowledging", DrillScenario.Failover, "pending-entries unknown"),
         ("list-queue", "exits-then-hangs", DrillScenario.Failover, "unhandled-error unknown"),
         ("prefork", "crash-leaves-children", DrillScenario.Outage, "unhandled-error"),
+
+        // This timer usually fires only once in the baseline, so the drill must extend the baseline to watch it.
+        ("scheduler", "slow-timer-dies", DrillScenario.Outage, "unknown"),
     ];
 
     [Fact]

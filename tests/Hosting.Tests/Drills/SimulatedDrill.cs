@@ -1,4 +1,5 @@
 using RedisTopologies;
+using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -38,6 +39,8 @@ internal sealed record Behavior
 /// <summary>Records a timeline from functions of the time, and waits for recoveries as a drill does.</summary>
 internal sealed class SimulatedDrill
 {
+    private const double BaselineTime = 12;
+
     private readonly Judge _judge;
     private double _now;
 
@@ -46,7 +49,12 @@ internal sealed class SimulatedDrill
     {
         _judge = new(new() { RecoveryTimeout = 40, SettleTime = 6, Apps = apps.Length > 0 ? apps : [App("api")] });
         Normal = baseline ?? (_ => new());
-        RecordPhase(new(PhaseKind.Baseline, 0) { HasFreshData = true }, 12, Normal);
+        RecordPhase(new(PhaseKind.Baseline, 0) { HasFreshData = true }, BaselineTime, Normal);
+        while (Timeline.Apps.Any(app => BaselineLength.NeedsAnotherRound(app, app.GetPeriod(0, _now), BaselineTime)))
+        {
+            SampleUntil(_now + BaselineTime, 0, Normal);
+            Timeline.Phases[0].End = _now;
+        }
     }
 
     public DrillOptions Options { get; } = new();
@@ -105,13 +113,17 @@ internal sealed class SimulatedDrill
     private SimulatedDrill RecordPhase(Phase phase, double seconds, Func<double, Behavior> behavior)
     {
         Timeline.Apps.ToList().ForEach(app => app.Starts.Add(_now));
-        while (_now < phase.Start + seconds)
-        {
-            Sample(phase.Start, [.. Timeline.Apps.Select(_ => behavior)]);
-        }
-
+        SampleUntil(phase.Start + seconds, phase.Start, behavior);
         Timeline.Phases.Add(phase with { End = _now });
         return this;
+    }
+
+    private void SampleUntil(double end, double origin, Func<double, Behavior> behavior)
+    {
+        while (_now < end)
+        {
+            Sample(origin, [.. Timeline.Apps.Select(_ => behavior)]);
+        }
     }
 
     private void Sample(double origin, Func<double, Behavior>[] behaviors)
