@@ -18,6 +18,16 @@ public sealed partial class ConfigurationErrorTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    public async Task An_invalid_setting_of_the_cache_fails_startup()
+    {
+        await using var run = AppHostProcess.Begin("--Topologies:cache:Runtime=Proces");
+
+        Assert.Equal(1, await run.WaitForExitAsync());
+        Assert.Matches("Topologies:cache:Runtime.*'Proces'", run.Output);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_failed_publish_has_a_nonzero_exit_code()
     {
         using var output = new TemporaryDirectory();
@@ -30,6 +40,7 @@ public sealed partial class ConfigurationErrorTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task The_console_shows_the_error_when_the_API_rejects_a_setting()
     {
         await using var run = AppHostProcess.Begin("--Topologies:Defaults:Runtime=Process", "--Redis:Client=StackExchnage");

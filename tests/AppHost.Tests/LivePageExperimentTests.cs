@@ -36,6 +36,7 @@ public sealed class LivePageExperimentTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Skips_and_risks_are_announced_before_the_click_and_skips_are_named_in_the_verdict()
     {
         await using var appHost = await AppHostProcess.StartAsync(

@@ -46,6 +46,33 @@ public sealed class LivePageTests(SharedRun run)
         Assert.NotEmpty(run.Browser.ScriptErrors);
     }
 
+    [Theory]
+    [InlineData("passed", 12, 0, 1, 500, "success")]
+    [InlineData("passed", 12, 1, 0, 500, "affected")]
+    [InlineData("passed", 12, 0, 1, 1000, "affected")]
+    [InlineData("passed", 12, 0, 5, 500, "affected")]
+    [InlineData("passed", 0, 0, 0, 0, "neutral")]
+    [InlineData("inconclusive", 12, 0, 1, 500, "neutral")]
+    public async Task A_compared_app_is_green_only_if_it_passed_and_its_users_barely_noticed(
+        string outcome, int sent, int failed, int slow, int maxMilliseconds, string tone)
+    {
+        var page = await OpenAsync(run.AppHost, run.Browser);
+
+        var classes = await page.EvaluateAsync<string>(
+            """
+            async ({ outcome, ...counts }) => {
+              const { drawComparison } = await import('./drill-comparison.js');
+              const impact = { isAffected: true, summary: [], faultSeconds: 5, seconds: 12, requests: [{ ...counts, points: [] }] };
+              const results = [{ resource: 'after', scenario: 'outage', outcome, findings: [], impact }];
+              const report = { scenarios: [{ name: 'outage' }], results, causes: [] };
+              return drawComparison({ original: 'before', changed: 'after' }, report).querySelector('.comparison-result').className;
+            }
+            """,
+            new { outcome, sent, failed, slow, maxMilliseconds });
+
+        Assert.Equal($"comparison-result {tone}", classes);
+    }
+
     /// <summary>Opens the address that the AppHost prints.</summary>
     internal static Task<IPage> OpenAsync(AppHostProcess appHost, Browser browser) => browser.OpenAsync(new Uri(
         appHost.Output.Split('\n').Single(line => line.StartsWith("Live view: ", StringComparison.Ordinal)).Split(' ')[^1]));

@@ -51,6 +51,7 @@ public sealed class ShutdownTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Killing_the_orchestrator_stops_the_servers_and_a_signal_stops_the_rest()
     {
         await using var run = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");

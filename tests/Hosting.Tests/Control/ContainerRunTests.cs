@@ -54,6 +54,7 @@ public sealed class ContainerRunTests
     }
 
     [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task A_cluster_keeps_its_keys_when_a_shard_is_added_and_removed()
     {
         await using var application = await TestApplication.StartAsync(
@@ -72,6 +73,7 @@ public sealed class ContainerRunTests
     [ContainerTheory]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
+    [Trait("Tier", "Nightly")]
     public async Task A_killed_master_container_is_recreated_as_a_replica(RedisMode mode)
     {
         await using var application = await StartAsync(mode);
