@@ -89,6 +89,8 @@ internal sealed class UsedMemory
     /// <summary>Records the baseline memory usage. Call this method after the server is created and before data is loaded.</summary>
     public void Start()
     {
+        // This estimate applies until the first garbage collection. A later reading of the heap's size would include garbage.
+        ManagedBytes = GC.GetTotalMemory(forceFullCollection: false);
         Measure();
         StartupBytes = PeakBytes = Bytes;
     }
@@ -138,12 +140,6 @@ internal sealed class UsedMemory
         }
 
         var (last, full) = (GC.GetGCMemoryInfo(GCKind.Any), LastFull());
-        if (last.Index == 0)
-        {
-            ManagedBytes = GC.GetTotalMemory(forceFullCollection: false);
-            return;
-        }
-
         if (last.Index == _lastCollection && full.Index == _lastFullCollection)
         {
             return;

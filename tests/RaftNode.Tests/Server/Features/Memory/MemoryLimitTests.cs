@@ -31,6 +31,23 @@ public sealed class MemoryLimitTests
     ];
 
     [Fact]
+    public async Task Garbage_does_not_count_as_used_memory_before_the_first_collection()
+    {
+        await using var server = await RaftNodeProcess.StartAsync();
+        await using var client = await TextClient.ConnectAsync(server.Endpoint);
+        var before = ParseMetric(await client.GetTextAsync("INFO memory"), "used_memory_managed:");
+
+        // Each INFO leaves garbage. Memory is sampled on each tick, and a key that nothing reads also expires on a tick.
+        for (var ticks = 1; ticks <= 3; ticks++)
+        {
+            Assert.Equal("+OK", await client.ExecuteAsync("SET key value PX 50"));
+            await Eventually.Is(async () => ParseMetric(await client.GetTextAsync("INFO stats"), "expired_keys:") == ticks);
+        }
+
+        Assert.InRange(ParseMetric(await client.GetTextAsync("INFO memory"), "used_memory_managed:"), 1, before);
+    }
+
+    [Fact]
     [Trait("Duration", "Long")]
     public async Task Writes_of_every_type_are_rejected_at_the_limit_while_reads_and_deletes_succeed()
     {
