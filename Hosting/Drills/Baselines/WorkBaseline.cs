@@ -11,6 +11,9 @@ internal sealed class WorkBaseline
     /// <summary>The gap up to which work counts as continuous, in seconds.</summary>
     private const double MaxContinuousGap = 2.6;
 
+    /// <summary>The gap above which work counts as infrequent, in seconds.</summary>
+    private const double InfrequentGap = 6;
+
     /// <summary>The shortest pause that can count as a stop, in seconds. It allows for a busy machine.</summary>
     private const double MinStop = 6;
 
@@ -60,6 +63,9 @@ internal sealed class WorkBaseline
 
     /// <summary>Gets a value indicating whether the work is so regular that one long pause can't be chance.</summary>
     public bool IsRegular => Gap <= MaxContinuousGap || Dispersion < MaxRegularDispersion;
+
+    /// <summary>Gets a value indicating whether the work is so rare that it can miss a short fault, or seem regular by chance.</summary>
+    public bool IsInfrequent => Gap > InfrequentGap;
 
     /// <summary>Determines whether a signal occurs without a noticeable pause throughout a series.</summary>
     public static bool IsContinuous(Series series) => series.Sightings is [var first, ..]

@@ -13,16 +13,17 @@ internal static class CacheFills
     public static bool ExplainsRate(Trial trial, Signal write, Series writes)
     {
         var hasLostData = trial.Timeline.Phases.Any(phase => phase.Start < trial.Now && phase.Traits.HasFlag(ScenarioTraits.LosesData));
-        return (WasWarming(trial, write) || (hasLostData && IsFill(trial, write)))
+        return (WasWarming(trial, write) || (hasLostData && IsFill(trial.Baseline.First, write)))
             && AreSimilar(writes.Total, GetMisses(trial.After, write).Slice(writes.Start).Total);
     }
 
-    private static bool WasWarming(Trial trial, Signal write) => IsFill(trial, write) && trial.Baseline.First.GetSeries(write) is var writes
-        && (2 * writes.Slice(writes.Start + (writes.Duration / 2)).Total) + writes.BatchSize < writes.Total;
+    /// <summary>Determines whether a write occurs about as often as the misses on the same keys.</summary>
+    public static bool IsFill(Period period, Signal write) => write.IsStored && !write.IsDeletion
+        && GetMisses(period, write).Total is > 0 and var misses && AreSimilar(period.GetSeries(write).Total, misses);
 
-    private static bool IsFill(Trial trial, Signal write) => write.IsStored && !write.IsDeletion
-        && GetMisses(trial.Baseline.First, write).Total is > 0 and var misses 
-        && AreSimilar(trial.Baseline.First.GetSeries(write).Total, misses);
+    private static bool WasWarming(Trial trial, Signal write) => IsFill(trial.Baseline.First, write)
+        && trial.Baseline.First.GetSeries(write) is var writes
+        && (2 * writes.Slice(writes.Start + (writes.Duration / 2)).Total) + writes.BatchSize < writes.Total;
 
     private static bool AreSimilar(long writes, long misses) => Math.Abs(writes - misses) <= 1 + (misses / 4);
 

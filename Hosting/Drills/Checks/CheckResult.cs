@@ -48,6 +48,9 @@ internal sealed record CheckResult(CheckStatus Status, string Subject, string Te
     /// <summary>Gets the time at which the subject recovered or began to fail, or 0 if the check can't tell.</summary>
     public double Since { get; init; }
 
+    /// <summary>Gets the seconds that a failure must last before the check detects it, or 0 if it's detected quickly.</summary>
+    public double DetectionTime { get; init; }
+
     /// <summary>Gets the cause of a failure, or null if it's unknown.</summary>
     public DrillCause? Cause { get; init; }
 

@@ -32,7 +32,8 @@ internal static class StoppedWorkCheck
             times.Length == 0 ? $"{stopped}." : $"{stopped}, after it had resumed for {times[^1] - times[0] + AppSample.Interval:0} s.")
         {
             Since = times.LastOrDefault(),
-            Needs = normal.IsRegular ? Confirmation.Control : Confirmation.ControlAndRepetition,
+            DetectionTime = normal.IsInfrequent ? normal.StopTime : 0,
+            Needs = normal.IsRegular && !normal.IsInfrequent ? Confirmation.Control : Confirmation.ControlAndRepetition,
         };
     }
 }

@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Drills.Apps;
-using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -64,12 +63,10 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
 
     private async Task ExtendAsync(Phase baseline, CancellationToken cancellationToken)
     {
-        var round = options.Baseline.TotalSeconds;
-        while (baseline.End is { } end
-            && judge.Timeline.Apps.Any(app => BaselineLength.NeedsAnotherRound(app, app.GetPeriod(baseline.Start, end), round)))
+        while (BaselineExtension.IsNeeded(judge, options.Baseline.TotalSeconds))
         {
             progress.Begin("Extending the baseline to watch infrequent work.");
-            await session.RecordForAsync(round, cancellationToken).ConfigureAwait(false);
+            await session.RecordForAsync(options.Baseline.TotalSeconds, cancellationToken).ConfigureAwait(false);
             baseline.End = session.Recorder.Now;
             UpdateApps();
         }

@@ -57,5 +57,6 @@ internal sealed class Corroboration(Judge judge, AppTimeline app)
         from same in assessment.Results
         where same.Status == CheckStatus.Fail && same.Subject == failure.Subject
         let start = same.Role == FailureRole.Exit ? same.Since : Math.Max(same.Since, assessment.Trial.After.Start)
-        select app.GetAge(start) + Math.Max(Margin, same.Needs == Confirmation.Control ? 0 : judge.Timeline.SettleTime)).Min();
+        let settleTime = same.Needs == Confirmation.Control ? 0 : judge.Timeline.SettleTime
+        select app.GetAge(start) + new[] { Margin, settleTime, same.DetectionTime }.Max()).Min();
 }

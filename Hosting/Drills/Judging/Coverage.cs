@@ -31,14 +31,22 @@ internal static class Coverage
             yield return $"The health of {app.Name} isn't judged, because its health check fails without a fault.";
         }
 
+        if (baseline.Work.Where(one => one.Key.IsStored && one.Value.IsInfrequent).ToArray() is [_, ..] infrequent)
+        {
+            yield return $"This work of {app.Name} is watched, but is so infrequent that it may not have run during each fault: "
+                + $"{Join([.. infrequent.Select(one => $"{one.Key}")])}.";
+        }
+
         if (GetUnwatched(app, baseline) is [_, ..] unwatched)
         {
-            yield return $"This work of {app.Name} was seen but not watched, because it didn't recur regularly: "
-                + string.Join(", ", unwatched.Take(MaxListed.Warning)) + (unwatched.Length > MaxListed.Warning ? " and more" : null)
+            yield return $"This work of {app.Name} was seen but not watched, because it didn't recur regularly: {Join(unwatched)}"
                 + $". To watch a scheduled job, set {nameof(DrillOptions)}.{nameof(DrillOptions.Baseline)} or --baseline to more than "
                 + "twice its interval.";
         }
     }
+
+    private static string Join(string[] signals) =>
+        string.Join(", ", signals.Take(MaxListed.Warning)) + (signals.Length > MaxListed.Warning ? " and more" : null);
 
     private static string[] GetWatched(Baseline baseline) => [.. baseline.Watched.Select(one => $"{one}").Order(StringComparer.Ordinal)];
 

@@ -145,6 +145,7 @@ public sealed class CheckTests
     [InlineData(0.2, 0)]
     [InlineData(1, 0)]
     [InlineData(4, 8)]
+    [InlineData(10, 47)]
     [Trait("Duration", "Long")]
     public void Random_traffic_and_rare_request_failures_raise_no_false_alarm(double meanGap, int maxUnwatched)
     {
@@ -188,6 +189,31 @@ public sealed class CheckTests
 
         var baseline = judge.GetBaseline(judge.Timeline.Apps[0]);
         Assert.Equal((seconds, isWatched), (baseline.First.Duration, baseline.WatchesWrites));
+    }
+
+    [Fact]
+    public void An_infrequent_write_alone_does_not_make_an_idle_app_pass()
+    {
+        static Behavior Idle(double time) => new() { Writes = time % 15 == 7 ? 1 : 0, Reads = 0, Subscriptions = 0 };
+
+        Assert.Equal(DrillOutcome.Inconclusive, new SimulatedDrill(Idle).Trial(Idle).Result.Outcome);
+    }
+
+    [Fact]
+    public void A_warning_names_a_write_that_can_miss_a_fault()
+    {
+        static Behavior Timer(double time) => new() { Writes = time % 15 == 7 ? 1 : 0 };
+
+        Message.Names(Assert.Single(new SimulatedDrill(Timer).Trial(Timer).Report.Warnings), "infrequent", $"{Behavior.Write}");
+    }
+
+    [Fact]
+    public void A_control_must_be_long_enough_to_show_that_an_infrequent_write_ends_by_itself()
+    {
+        var drill = new SimulatedDrill(time => new() { Writes = time is 7 or 22 ? 1 : 0 }).Confirm(_ => new() { Writes = 0 });
+
+        Assert.Equal(DrillOutcome.Inconclusive, drill.Result.Outcome);
+        Assert.Equal(DrillOutcome.Passed, drill.Control(seconds: 60).Result.Outcome);
     }
 
     private static AppSample Has(ConnectionCounts connections) => new(0) { Connections = connections };

@@ -1,5 +1,4 @@
 using RedisTopologies;
-using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -50,7 +49,7 @@ internal sealed class SimulatedDrill
         _judge = new(new() { RecoveryTimeout = 40, SettleTime = 6, Apps = apps.Length > 0 ? apps : [App("api")] });
         Normal = baseline ?? (_ => new());
         RecordPhase(new(PhaseKind.Baseline, 0) { HasFreshData = true }, BaselineTime, Normal);
-        while (Timeline.Apps.Any(app => BaselineLength.NeedsAnotherRound(app, app.GetPeriod(0, _now), BaselineTime)))
+        while (BaselineExtension.IsNeeded(_judge, BaselineTime))
         {
             SampleUntil(_now + BaselineTime, 0, Normal);
             Timeline.Phases[0].End = _now;
