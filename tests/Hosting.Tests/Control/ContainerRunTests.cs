@@ -73,7 +73,6 @@ public sealed class ContainerRunTests
     [ContainerTheory]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    [Trait("Tier", "Nightly")]
     public async Task A_killed_master_container_is_recreated_as_a_replica(RedisMode mode)
     {
         await using var application = await StartAsync(mode);

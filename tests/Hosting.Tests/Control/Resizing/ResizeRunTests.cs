@@ -152,7 +152,6 @@ public sealed class ResizeRunTests : IDisposable
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Cluster)]
     [InlineData(RedisMode.Raft)]
-    [Trait("Tier", "Nightly")]
     public async Task Changing_the_counts_of_a_persistent_topology_resizes_it_at_the_next_start(RedisMode mode)
     {
         Task<TestApplication> StartAsync(int size) => TestApplication.StartAsync(builder => (mode switch
