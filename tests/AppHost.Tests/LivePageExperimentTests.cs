@@ -10,7 +10,9 @@ public sealed class LivePageExperimentTests
     [Fact]
     public async Task One_click_shows_that_only_Raft_keeps_every_write_when_the_primary_is_partitioned()
     {
-        await using var appHost = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");
+        // Several sentinels can split their votes, and then don't fail over before the partition ends.
+        await using var appHost = await AppHostProcess.StartAsync(
+            "--Topologies:Defaults:Runtime=Process", "--Topologies:sentinel:Sentinels=1");
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
         await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);

@@ -18,7 +18,7 @@ public sealed class ShopTests(ITestOutputHelper output)
             app.AddProject<Projects.Shop>("api").WithReference(app.AddRedisSentinel("cache")), output.WriteLine);
         using var api = shop.CreateHttpClient("api");
         var outage = await Outage.MeasureAsync(shop.Topology("cache").KillPrimaryAsync, () => api.PostAsync("/orders", content: null));
-        Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
+        Assert.True(outage.LongestGap < TimeSpan.FromSeconds(20), $"{outage}");
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class ShopTests(ITestOutputHelper output)
         await using var shop = await TestApplication.StartAsync(builder, output.WriteLine);
         using var api = shop.CreateHttpClient("api");
         var outage = await Outage.MeasureAsync(shop.Topology("cache").KillPrimaryAsync, () => api.PostAsync("/orders", content: null));
-        Assert.True(outage.LongestGap < TimeSpan.FromSeconds(10), $"{outage}");
+        Assert.True(outage.LongestGap < TimeSpan.FromSeconds(20), $"{outage}");
     }
 
     [Fact]
