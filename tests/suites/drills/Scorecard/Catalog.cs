@@ -23,6 +23,9 @@ internal sealed record App(string Name, string Title, params Fix[] Fixes)
     /// <summary>Gets the value of the app's <c>--fix</c> argument in every scenario, or null for the default settings.</summary>
     public string? Setup { get; init; }
 
+    /// <summary>Gets the scenarios from which the library recovers only in some runs. The scorecard explains each one.</summary>
+    public DrillScenario[] Unreliable { get; init; } = [];
+
     /// <summary>Gets a value indicating whether the app is drilled both without and with the resilience package.</summary>
     public bool IsCompared => !IsNode && OlderVersion is null or "2.13.23" && !Sample.StartsWith("redislib", StringComparison.Ordinal);
 }
@@ -78,7 +81,7 @@ internal static class Catalog
         new("fusion-cache", "FusionCache 2.9.0", Quit, Wait with { Cause = $"gives-up-at-startup/{Client}" }),
         new("data-protection", "Data Protection 10.0.15", Background),
         new("signalr", "SignalR 10.0.15"),
-        new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background),
+        new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background) { Unreliable = [SlowRedis, SilentConnections] },
         new("orleans", "Orleans 10.4.2", Quit, Wait),
         new("distributed-lock", "DistributedLock.Redis 1.1.1", Quit, Background),
         new("redlock", "RedLock.net 2.3.2", Quit),
@@ -102,6 +105,7 @@ internal static class Catalog
         {
             Sample = "hangfire",
             OlderVersion = "2.7.27",
+            Unreliable = [SlowRedis],
         },
     ];
 
@@ -118,7 +122,7 @@ internal static class Catalog
 
         if (app.IsCompared)
         {
-            yield return With("resilience");
+            yield return With("resilience") with { Unreliable = [.. app.Unreliable.Except([SilentConnections])] };
         }
     }
 

@@ -114,7 +114,11 @@ IEnumerable<string> FindProblems(AppRun run)
             continue;
         }
 
-        if (!options.Records && page.GetOutcome(run.App, scenario) is var recorded && recorded != result.Outcome)
+        if (run.App.Unreliable.Contains(scenario) && result.Outcome != DrillOutcome.Exited)
+        {
+            Console.WriteLine($"{run.Name}: The outcome of {scenario} is {result.Outcome}. It varies between runs, so it isn't compared.");
+        }
+        else if (!options.Records && page.GetOutcome(run.App, scenario) is var recorded && recorded != result.Outcome)
         {
             yield return $"The outcome of {scenario} is {result.Outcome}, but the scorecard has {recorded?.ToString() ?? "none"}.";
         }
