@@ -122,8 +122,9 @@ public sealed class DrillScenarioTests
         Assert.Equal(scenarios, report.Results.Count);
         Assert.Equal(scenarios, report.Scenarios.Count(scenario => scenario.Proof is not null));
 
-        // The traffic is independent evidence, because no client can hide these faults.
-        var disruptive = report.Results.Where(result => result.Scenario is "outage" or "slow-redis" or "primary-crash").ToArray();
+        // The traffic is independent evidence, because no client can hide these faults. Only Raft can fail over between two calls.
+        var disruptive = report.Results.Where(result => result.Scenario is "outage" or "slow-redis"
+            || (result.Scenario == "primary-crash" && cache.Resource is not RedisRaftResource)).ToArray();
         Assert.NotEmpty(disruptive);
         Assert.All(disruptive, result => Assert.True(result.Impact!.IsAffected, $"{result.Scenario} affected no write:\n{report}"));
         await cache.WaitUntilHealthyAsync();
