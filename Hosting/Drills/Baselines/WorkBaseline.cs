@@ -64,7 +64,7 @@ internal sealed class WorkBaseline
     /// <summary>Gets a value indicating whether the work is so regular that one long pause can't be chance.</summary>
     public bool IsRegular => Gap <= MaxContinuousGap || Dispersion < MaxRegularDispersion;
 
-    /// <summary>Gets a value indicating whether the work is so rare that it can miss a short fault, or seem regular by chance.</summary>
+    /// <summary>Gets a value indicating whether the work is so infrequent that it might not run during a short fault.</summary>
     public bool IsInfrequent => Gap > InfrequentGap;
 
     /// <summary>Determines whether a signal occurs without a noticeable pause throughout a series.</summary>

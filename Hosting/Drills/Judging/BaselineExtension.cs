@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Drills.Judging;
 /// <summary>Decides whether to extend a baseline, so that infrequent writes and messages can be watched.</summary>
 internal static class BaselineExtension
 {
-    /// <summary>The limits for an extended baseline: as a multiple of its configured length, and in seconds.</summary>
+    /// <summary>The maximum length of an extended baseline, as a multiple of the configured length and in seconds.</summary>
     private static readonly (int Multiple, double Seconds) MaxLength = (4, 60);
 
     /// <summary>Determines whether any app has a write or a message that isn't watched yet, but seems to recur.</summary>
@@ -17,7 +17,7 @@ internal static class BaselineExtension
 
     private static bool IsNeeded(Baseline baseline, double step)
     {
-        // An otherwise idle app needs traffic instead, so that it can't pass because of its housekeeping.
+        // Don't extend the baseline for an idle app. An occasional housekeeping write could then be enough for it to pass.
         var steps = Math.Round(baseline.First.Duration / step);
         if (!baseline.WatchesRedis || steps >= MaxLength.Multiple || (steps + 1) * step > MaxLength.Seconds)
         {
