@@ -7,6 +7,10 @@ export const port = Number(process.env.REDIS_PORT)
 export const url = `redis://${host}:${port}`
 export const connection = { host, port, maxRetriesPerRequest: null }
 
+// If the leader is killed while a worker fetches a job, the job stays active until the library finds that it has stalled.
+// With the default settings of Bull and BullMQ, that takes longer than the tests wait.
+export const stalledJobs = { lockDuration: 3000, stalledInterval: 3000, maxStalledCount: 5 }
+
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
 
 /** Asks the test runner to kill the Raft leader, and waits until a new leader is elected. */

@@ -1,11 +1,12 @@
 import Queue from 'bee-queue'
-import { eventually, host, port, use } from './_use.mjs'
+import { eventually, host, port, stalledJobs, use } from './_use.mjs'
 
 await use('bee-queue', async disturb => {
   const done = new Set()
   const queue = new Queue('mails', { redis: { host, port }, activateDelayedJobs: true })
   queue.on('error', () => {})
   queue.process(async job => { done.add(job.data.number) })
+  await queue.checkStalledJobs(stalledJobs.stalledInterval, () => {})
 
   for (let number = 0; number < 20; number++) {
     if (number === 10) await disturb()

@@ -1,9 +1,9 @@
 import Queue from 'bull'
-import { connection, eventually, use } from './_use.mjs'
+import { connection, eventually, stalledJobs, use } from './_use.mjs'
 
 await use('bull', async disturb => {
   const done = new Set()
-  const queue = new Queue('mails', { redis: { ...connection, enableReadyCheck: false } })
+  const queue = new Queue('mails', { redis: { ...connection, enableReadyCheck: false }, settings: stalledJobs })
   queue.on('error', () => {})
   queue.process(async job => { done.add(job.data.number) })
 

@@ -1,5 +1,5 @@
 import { Queue, QueueEvents, Worker } from 'bullmq'
-import { connection, eventually, use } from './_use.mjs'
+import { connection, eventually, stalledJobs, use } from './_use.mjs'
 
 await use('bullmq', async disturb => {
   const done = new Set()
@@ -8,7 +8,7 @@ await use('bullmq', async disturb => {
   const events = new QueueEvents('mails', { connection })
   events.on('completed', ({ jobId }) => told.add(jobId))
   await events.waitUntilReady()
-  const worker = new Worker('mails', async job => { done.add(job.data.number) }, { connection })
+  const worker = new Worker('mails', async job => { done.add(job.data.number) }, { connection, ...stalledJobs })
   worker.on('error', () => {})
 
   for (let number = 0; number < 20; number++) {
