@@ -66,7 +66,18 @@ internal sealed class TestDeployment : IAsyncDisposable
     {
         if (_group is not null)
         {
+            // On a busy machine, an election can make the server that must survive the leader.
             var leader = await _group.LeaderAsync();
+            await Eventually.Is(async () =>
+            {
+                if (leader == _group.Servers[_survivor])
+                {
+                    await RaftGroupServers.SendAsync(leader, "RAFT.TRANSFER_LEADER");
+                    leader = await _group.LeaderAsync();
+                }
+
+                return leader != _group.Servers[_survivor];
+            });
             await leader.KillAsync();
             await _group.LeaderAsync(except: leader);
         }
