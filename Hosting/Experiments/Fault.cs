@@ -12,7 +12,7 @@ namespace RedisTopologies;
 /// </remarks>
 public sealed class Fault
 {
-    /// <summary>The duration of a fault in a check if none is specified. It is long enough for every local topology to fail over.</summary>
+    /// <summary>The duration of a fault in a check if none is specified. A local topology usually fails over within this time.</summary>
     internal static readonly TimeSpan DefaultDuration = TimeSpan.FromSeconds(5);
 
     /// <summary>The longest duration of a fault. It keeps a check at the default interval well below its write limit.</summary>
@@ -35,8 +35,8 @@ public sealed class Fault
     }
 
     /// <summary>
-    /// Gets how long the fault lasts. If the value is <see langword="null"/>, the fault lasts 5 seconds in a check, and otherwise until it
-    /// is disposed.
+    /// Gets how long the fault lasts. If the value is <see langword="null"/>, the fault lasts 5 seconds in a check, or up to 30 seconds if
+    /// a Sentinel or Cluster failover is late. Outside a check, it lasts until it is disposed.
     /// </summary>
     public TimeSpan? Duration { get; }
 

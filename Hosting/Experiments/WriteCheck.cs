@@ -26,6 +26,9 @@ internal sealed partial class WriteCheck<T>(
     /// <summary>How long a fault that has met no traffic is extended, in case the writer or a node was only stalled.</summary>
     private static readonly TimeSpan TrafficTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a fault is extended for a late failover. Sentinels that split their votes try again every 10 seconds.</summary>
+    private static readonly TimeSpan LateFailoverTimeout = TimeSpan.FromSeconds(25);
+
     /// <summary>The interval between checks of conditions that need no I/O.</summary>
     private static readonly TimeSpan ConditionInterval = TimeSpan.FromMilliseconds(20);
 
@@ -146,6 +149,13 @@ internal sealed partial class WriteCheck<T>(
             throw new FaultCheckException(running.DescribeNoTraffic());
         }
 
+        if (IsFailoverMissing(target))
+        {
+            _warnings.Add(
+                $"{target.Shard.Primary} was still the primary after the fault, so the check doesn't show what a failover would lose. "
+                + $"To allow more time for one, lengthen the fault with {nameof(Fault.For)}(duration).");
+        }
+
         var timeout = ResumeTimeout + options.Interval + options.WriteTimeout;
         if (!await WaitForNewWriteAsync(timeout, cancellationToken).ConfigureAwait(false))
         {
@@ -187,7 +197,21 @@ internal sealed partial class WriteCheck<T>(
 
         await WaitUntilAsync(() => running.IsOver, end - _recorder.Now, cancellationToken).ConfigureAwait(false);
         await WaitUntilAsync(() => running.IsOver || running.HadEffect, TrafficTimeout, cancellationToken).ConfigureAwait(false);
+
+        // Without a failover, nothing is lost, so an app that can lose writes would pass whenever an election is slow.
+        if (fault.Duration is null && topology.Resource.FailureDetectionTime < Duration && IsFailoverMissing(target))
+        {
+            _recorder.Add("Waiting for a failover");
+            await WaitUntilAsync(() => running.IsOver || !IsFailoverMissing(target), LateFailoverTimeout, cancellationToken)
+                .ConfigureAwait(false);
+        }
     }
+
+    /// <summary>Returns whether the fault takes the primary out of service, but no replica had replaced it in the latest poll.</summary>
+    private bool IsFailoverMissing(FaultTarget target) =>
+        FaultTargeting.GetReplacements(fault.Definition, target).Count > 0
+        && topology.Controller.Description is { } description
+        && !topology.GetShards(description).Any(shard => target.Shard.Replicas.Contains(shard.Primary));
 
     /// <summary>Ends the fault and waits until the topology is healthy. Cancellation only lets automatic repair start sooner.</summary>
     private async Task RestoreAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)

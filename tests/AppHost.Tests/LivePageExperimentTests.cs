@@ -10,9 +10,7 @@ public sealed class LivePageExperimentTests
     [Fact]
     public async Task One_click_shows_that_only_Raft_keeps_every_write_when_the_primary_is_partitioned()
     {
-        // Several sentinels can split their votes, and then don't fail over before the partition ends.
-        await using var appHost = await AppHostProcess.StartAsync(
-            "--Topologies:Defaults:Runtime=Process", "--Topologies:sentinel:Sentinels=1");
+        await using var appHost = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");
         await using var browser = await Browser.StartAsync();
         var page = await LivePageTests.OpenAsync(appHost, browser);
         await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
@@ -22,7 +20,7 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
         await page.ReloadAsync();
 
-        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 60_000 });
+        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 90_000 });
         await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);

@@ -35,6 +35,8 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override bool IsResizable => masters > 1;
 
+    internal override TimeSpan? FailureDetectionTime => Settings.ClusterNodeTimeout;
+
     internal override int ReplicasForFailover => Math.Min(1, replicasPerMaster);
 
     /// <summary>

@@ -38,6 +38,8 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override bool DemotesSecondMaster => true;
 
+    internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
+
     internal override int ReplicasForFailover => 1;
 
     internal override IReadOnlyList<string> GetArguments(IRedisNodeResource node) => node.IsSentinel ? ["--sentinel"] : [];

@@ -39,7 +39,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         }
 
         string[] names = ["replication", "sentinel", "cluster", "raft"];
-        await Task.WhenAll(names.Select(name => CheckAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)), name)));
+        await Task.WhenAll(names.Select(name => CheckAsync(Fault.PartitionPrimary(), name)));
         await Task.WhenAll(names.Select(name => CheckAsync(Fault.KillPrimaryWithReplicationLag(TimeSpan.FromMilliseconds(200)), name)));
 
         var cluster = application.Topology("cluster");
@@ -53,6 +53,34 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_fault_without_a_duration_waits_for_a_late_failover_and_a_check_without_a_failover_warns()
+    {
+        // This leaves too little of the default 5 seconds for an election.
+        var detection = TimeSpan.FromMilliseconds(4990);
+        await using var application = await TestApplication.StartAsync(app =>
+        {
+            app.AddRedisSentinel("sentinel").WithRuntime(RedisRuntime.Process).WithFaultInjection().WithFailoverTimes(downAfter: detection);
+            app.AddRedisCluster("cluster").WithRuntime(RedisRuntime.Process).WithFaultInjection()
+                .WithFailoverTimes(clusterNodeTimeout: detection);
+        });
+
+        async Task CheckAsync(string name)
+        {
+            var topology = application.Topology(name);
+            await using var list = new IdList(topology.Options, Key);
+            var brief = await topology.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(1)), list.AddAsync, list.ReadAsync);
+            var extended = await topology.CheckWritesAsync(Fault.PartitionPrimary(), list.AddAsync, list.ReadAsync);
+
+            Assert.True(extended.Lost.Count > 0, $"{extended}");
+            Assert.DoesNotContain("was still the primary", $"{extended}", StringComparison.Ordinal);
+            Assert.Empty(brief.Lost);
+            Assert.Contains("was still the primary", $"{brief}", StringComparison.Ordinal);
+        }
+
+        await Task.WhenAll(CheckAsync("sentinel"), CheckAsync("cluster"));
+    }
+
+    [Fact]
     public async Task An_app_on_a_Raft_group_keeps_every_order_that_it_confirmed()
     {
         await using var shop = await TestApplication.StartAsync(app =>
@@ -60,7 +88,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         using var api = shop.CreateHttpClient("api");
         var cache = shop.Topology("cache");
 
-        var report = await cache.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)),
+        var report = await cache.CheckWritesAsync(Fault.PartitionPrimary(),
             write: n => api.PostAsJsonAsync("/orders", new { id = n }),
             readBack: () => api.GetFromJsonAsync<int[]>("/orders/ids"));
         report.AssertNoneLostOrDuplicated();

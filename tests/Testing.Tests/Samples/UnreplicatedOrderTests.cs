@@ -54,7 +54,7 @@ public sealed class UnreplicatedOrderTests(SampleTopologies topologies, ITestOut
         await using var shop = await TestApplication.StartAsync(builder);
         using var api = shop.CreateHttpClient("api");
 
-        var report = await shop.Topology("cache").CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)),
+        var report = await shop.Topology("cache").CheckWritesAsync(Fault.PartitionPrimary(),
             write: n => api.PostAsJsonAsync("/orders", new { id = n }),
             readBack: () => api.GetFromJsonAsync<int[]>("/orders/ids"));
         report.AssertNoneLostOrDuplicated();
