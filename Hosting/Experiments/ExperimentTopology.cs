@@ -20,6 +20,8 @@ internal sealed class ExperimentTopology(RunningTopology topology)
 
     public TimeProvider Time => topology.Services.Time;
 
+    private IEnumerable<string> Primaries => Controller.Description?.Masters.Select(Controller.GetName) ?? [];
+
     /// <summary>Marks the topology as busy and suspends its repair, until the returned object is disposed.</summary>
     /// <exception cref="DistributedApplicationException">A drill is running.</exception>
     public IDisposable Reserve() =>
@@ -48,6 +50,15 @@ internal sealed class ExperimentTopology(RunningTopology topology)
            let replicas = description.Nodes.Where(node => node.Role == NodeRole.Replica && node.MasterEndpoint == primary.Endpoint)
            select new Shard(GetName(primary), [.. replicas.Select(GetName)], primary.Slots),
     ];
+
+    /// <summary>Returns the nodes that vote on a Redis failover: the sentinels if there are any, and otherwise the primaries.</summary>
+    public IReadOnlyList<string> GetVoters() =>
+        topology.Plan.Members.Where(node => node.IsSentinel).Select(node => node.Name).ToArray() is { Length: > 0 } sentinels
+            ? sentinels
+            : [.. Primaries];
+
+    /// <summary>Returns whether one of a shard's replicas has become a primary, as of the latest poll.</summary>
+    public bool HasFailedOver(Shard shard) => Primaries.Intersect(shard.Replicas).Any();
 
     /// <summary>Returns the nodes that still act as primaries although they have been replaced.</summary>
     public IReadOnlyList<string> GetDeposedPrimaries(TopologyDescription description)

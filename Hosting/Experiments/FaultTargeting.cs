@@ -38,12 +38,18 @@ internal static class FaultTargeting
     public static IReadOnlyList<string> GetReplacements(FaultDefinition fault, FaultTarget target)
     {
         var (primary, replicas, _) = target.Shard;
-        var network = fault.Network?.Invoke(target.Node);
-        bool IsCutOff(string replica) => (fault.StopsNode && target.Node == primary)
-            || (network is not null && NetworkFault.GetRule([network], new Link(primary, replica, CanReplicate: true)).IsHeld);
-
-        var cutOff = replicas.Where(IsCutOff).ToArray();
+        var cutOff = replicas.Where(replica => IsCutOff(fault, target, replica)).ToArray();
         var isOutOfService = cutOff.Length * 2 > replicas.Count + 1 || (target.Node == primary && cutOff.Length == replicas.Count);
         return isOutOfService ? cutOff : [];
     }
+
+    /// <summary>Returns whether the fault cuts the primary off from a replica and from a majority of the voters.</summary>
+    public static bool CausesElection(FaultDefinition fault, FaultTarget target, IReadOnlyList<string> voters) =>
+        target.Shard.Replicas.Any(replica => IsCutOff(fault, target, replica))
+        && voters.Count(voter => voter != target.Shard.Primary && IsCutOff(fault, target, voter)) * 2 > voters.Count;
+
+    private static bool IsCutOff(FaultDefinition fault, FaultTarget target, string peer) =>
+        (fault.StopsNode && target.Node == target.Shard.Primary)
+        || (fault.Network?.Invoke(target.Node) is { } network
+            && NetworkFault.GetRule([network], new Link(target.Shard.Primary, peer, CanReplicate: true)).IsHeld);
 }

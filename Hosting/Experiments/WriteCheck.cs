@@ -37,6 +37,7 @@ internal sealed partial class WriteCheck<T>(
     private readonly CheckReader<T> _reader = new(topology, data, options.DrainTimeout);
     private IDisposable? _suspension;
     private bool _hasStartedPromotion;
+    private bool _hasMissedFailover;
 
     private TimeSpan Duration => fault.Duration ?? Fault.DefaultDuration;
 
@@ -76,6 +77,12 @@ internal sealed partial class WriteCheck<T>(
                     $"Some writes appeared only after they were acknowledged. If that can take more than {Format(options.DrainTimeout)}, "
                     + $"increase {nameof(options.DrainTimeout)}.");
             }
+        }
+        else if (_hasMissedFailover)
+        {
+            _warnings.Add(
+                "No failover was observed during the fault, so the check might not show what one would lose. "
+                + $"Lengthen the fault with {nameof(Fault.For)}(duration).");
         }
 
         return (report with { Warnings = _warnings }, before, after);
@@ -149,13 +156,6 @@ internal sealed partial class WriteCheck<T>(
             throw new FaultCheckException(running.DescribeNoTraffic());
         }
 
-        if (IsFailoverMissing(target))
-        {
-            _warnings.Add(
-                $"{target.Shard.Primary} was still the primary after the fault, so the check doesn't show what a failover would lose. "
-                + $"To allow more time for one, lengthen the fault with {nameof(Fault.For)}(duration).");
-        }
-
         var timeout = ResumeTimeout + options.Interval + options.WriteTimeout;
         if (!await WaitForNewWriteAsync(timeout, cancellationToken).ConfigureAwait(false))
         {
@@ -176,6 +176,8 @@ internal sealed partial class WriteCheck<T>(
     /// <summary>Injects the fault and waits for its duration. Promotes a replica meanwhile if the topology needs an operator.</summary>
     private async Task HoldFaultAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)
     {
+        var expectsFailover = topology.Resource.FailureDetectionTime < Duration
+            && FaultTargeting.CausesElection(fault.Definition, target, topology.GetVoters());
         _recorder.StartInjection(target.Node);
         await running.StartAsync(
             _recorder.StartFault,
@@ -197,21 +199,15 @@ internal sealed partial class WriteCheck<T>(
 
         await WaitUntilAsync(() => running.IsOver, end - _recorder.Now, cancellationToken).ConfigureAwait(false);
         await WaitUntilAsync(() => running.IsOver || running.HadEffect, TrafficTimeout, cancellationToken).ConfigureAwait(false);
-
-        // Without a failover, nothing is lost, so an app that can lose writes would pass whenever an election is slow.
-        if (fault.Duration is null && topology.Resource.FailureDetectionTime < Duration && IsFailoverMissing(target))
+        if (expectsFailover)
         {
-            _recorder.Add("Waiting for a failover");
-            await WaitUntilAsync(() => running.IsOver || !IsFailoverMissing(target), LateFailoverTimeout, cancellationToken)
+            // If the fault ended during a slow election, an app that loses writes in a failover would pass.
+            var extension = fault.Duration is null ? LateFailoverTimeout : TimeSpan.Zero;
+            await WaitUntilAsync(() => running.IsOver || topology.HasFailedOver(target.Shard), extension, cancellationToken)
                 .ConfigureAwait(false);
+            _hasMissedFailover = !topology.HasFailedOver(target.Shard);
         }
     }
-
-    /// <summary>Returns whether the fault takes the primary out of service, but no replica had replaced it in the latest poll.</summary>
-    private bool IsFailoverMissing(FaultTarget target) =>
-        FaultTargeting.GetReplacements(fault.Definition, target).Count > 0
-        && topology.Controller.Description is { } description
-        && !topology.GetShards(description).Any(shard => target.Shard.Replicas.Contains(shard.Primary));
 
     /// <summary>Ends the fault and waits until the topology is healthy. Cancellation only lets automatic repair start sooner.</summary>
     private async Task RestoreAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)

@@ -68,13 +68,11 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         {
             var topology = application.Topology(name);
             await using var list = new IdList(topology.Options, Key);
-            var brief = await topology.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(1)), list.AddAsync, list.ReadAsync);
+            var brief = await topology.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)), list.AddAsync, list.ReadAsync);
             var extended = await topology.CheckWritesAsync(Fault.PartitionPrimary(), list.AddAsync, list.ReadAsync);
 
             Assert.True(extended.Lost.Count > 0, $"{extended}");
-            Assert.DoesNotContain("was still the primary", $"{extended}", StringComparison.Ordinal);
-            Assert.Empty(brief.Lost);
-            Assert.Contains("was still the primary", $"{brief}", StringComparison.Ordinal);
+            Assert.True(brief.Lost.Count > 0 != $"{brief}".Contains("No failover", StringComparison.Ordinal), $"{brief}");
         }
 
         await Task.WhenAll(CheckAsync("sentinel"), CheckAsync("cluster"));

@@ -66,7 +66,7 @@ internal sealed class TestDeployment : IAsyncDisposable
     {
         if (_group is not null)
         {
-            // On a busy machine, an election can make the server that must survive the leader.
+            // On a busy machine, the server that clients connect to may have become the leader. Transfer leadership first.
             var leader = await _group.LeaderAsync();
             await Eventually.Is(async () =>
             {
