@@ -62,6 +62,12 @@ internal sealed class Baseline
         && results.LastOrDefault(result => result.Status is not null) is null or { IsSuccess: true }
         && (FailingRequests.ContainsKey(label) || CountParts(results.Where(one => one.IsSuccess).Select(one => one.End), First) < Parts));
 
+    /// <summary>Gets a value indicating whether the app subscribed, or began its only work, too late in the run to be watched.</summary>
+    public bool HasLateStart => First.Signals.Any(signal => signal.Kind == SignalKind.Subscription
+        ? GetSeries(signal, First).Waiting is [0, .., > 0]
+        : signal.IsWork && !WatchesRedis && First.GetSeries(signal) is { Sightings.Length: > 1 } series
+            && series.IdleTime < series.Duration / Parts);
+
     public bool IsRunning => !First.Samples[^1].IsDown;
 
     public bool IsHealthy => !First.Samples.Any(sample => sample.IsUnhealthy);

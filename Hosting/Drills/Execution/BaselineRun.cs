@@ -51,10 +51,10 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
 
         await _startup.FinishAsync(facts.HasDiscovered, cancellationToken).ConfigureAwait(false);
         await RecordPhaseAsync("Recording the baseline.", cancellationToken).ConfigureAwait(false);
-        if (judge.Timeline.Apps.Any(app => judge.GetBaseline(app).IsDisturbed))
+        if (judge.Timeline.Apps.Any(app => judge.GetBaseline(app) is { IsDisturbed: true } or { HasLateStart: true }))
         {
             DiscardBaseline();
-            await RecordPhaseAsync("Recording the baseline again, because a request was slow or irregular.", cancellationToken)
+            await RecordPhaseAsync("Recording the baseline again, because an app may still have been warming up.", cancellationToken)
                 .ConfigureAwait(false);
         }
 

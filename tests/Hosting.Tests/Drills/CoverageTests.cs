@@ -63,6 +63,22 @@ public sealed class CoverageTests
         Assert.Equal(expected, judge.GetBaseline(judge.Timeline.Apps[0]).IsDisturbed);
     }
 
+    [Fact]
+    public void An_app_that_subscribes_or_starts_working_late_needs_another_baseline()
+    {
+        var (worker, idle) = (new Behavior { Subscriptions = 0 }, new Behavior { Subscriptions = 0, Writes = 0, Reads = 0 });
+        static bool HasLateStart(Behavior first, Behavior then)
+        {
+            var judge = new SimulatedDrill(time => time <= 6 ? first : then).Judge;
+            return judge.GetBaseline(judge.Timeline.Apps[0]).HasLateStart;
+        }
+
+        Assert.True(HasLateStart(worker, new()));
+        Assert.True(HasLateStart(idle, worker));
+        Assert.False(HasLateStart(new(), new()));
+        Assert.False(HasLateStart(new(), idle));
+    }
+
     [Theory]
     [InlineData("/login", true)]
     [InlineData("/notes", false)]

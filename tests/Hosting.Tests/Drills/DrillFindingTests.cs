@@ -76,6 +76,19 @@ public sealed class DrillFindingTests
         Message.Names(report.Summary, "doesn't respond", "restart the AppHost");
     }
 
+    [Fact]
+    [Trait("Tier", "Nightly")]
+    public async Task A_subscription_that_starts_during_the_baseline_is_watched()
+    {
+        await using var application = await DrilledApplication.StartAsync(
+            cache => cache.AsProcess().AddOrders("worker", "late", "subscriber", "fixed"));
+
+        var report = await application.DrillAsync([DrillScenario.Failover], options => options.Baseline = TimeSpan.FromSeconds(12));
+
+        report.AssertResults();
+        Assert.Contains("the subscription to worker:news", report.Resources[0].Watched);
+    }
+
     [Theory]
     [InlineData("fragile", "worker outage Failed unknown")]
     [InlineData("warmup")]

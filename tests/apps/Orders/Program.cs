@@ -52,6 +52,12 @@ if (args.Contains("seeder"))
     return;
 }
 
+if (args.Contains("late"))
+{
+    // This startup task keeps the other work from beginning until the baseline is under way.
+    await RepeatAsync(() => database.PingAsync(), count: 24);
+}
+
 if (args.Contains("subscriber"))
 {
     var channel = RedisChannel.Literal($"{name}:news");
