@@ -27,7 +27,7 @@ is_ready() {
 
 start() {
   if command -v redis-server >/dev/null; then fail 'The laptop must not have Redis.'; fi
-  dev RunAnalyzers=false "$repository/run" >$log 2>&1 &
+  dev "$repository/run" >$log 2>&1 &
   apphost=$!
   wait_until 600 Ready is_ready
   grep '^Ready' $log
@@ -116,7 +116,7 @@ stop() {
 }
 
 check_unreachable_address() {
-  dev RunAnalyzers=false "$repository/run" --Topologies:Enabled=master-replica \
+  dev "$repository/run" --Topologies:Enabled=master-replica \
     --Topologies:Defaults:AnnounceAddress=192.168.77.99 >$log 2>&1 &
   apphost=$!
   wait_until 120 'A report of the unreachable address' grep -q 'The nodes announce 192.168.77.99' $log
