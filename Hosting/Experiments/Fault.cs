@@ -35,7 +35,7 @@ public sealed class Fault
     }
 
     /// <summary>
-    /// Gets how long the fault lasts. If the value is <see langword="null"/>, the fault lasts 5 seconds in a check, or up to 30 seconds if
+    /// Gets how long the fault lasts. If the value is <see langword="null"/>, the fault lasts 5 seconds in a check, or up to 60 seconds if
     /// a Sentinel or Cluster failover is late. Outside a check, it lasts until it is disposed.
     /// </summary>
     public TimeSpan? Duration { get; }

@@ -26,8 +26,8 @@ internal sealed partial class WriteCheck<T>(
     /// <summary>How long a fault that has met no traffic is extended, in case the writer or a node was only stalled.</summary>
     private static readonly TimeSpan TrafficTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a fault is extended for a late failover. Sentinels that split their votes try again every 10 seconds.</summary>
-    private static readonly TimeSpan LateFailoverTimeout = TimeSpan.FromSeconds(25);
+    /// <summary>How long a fault is extended for a late failover. It covers the 30 seconds that Sentinel waits by default.</summary>
+    private static readonly TimeSpan LateFailoverTimeout = TimeSpan.FromSeconds(55);
 
     /// <summary>The interval between checks of conditions that need no I/O.</summary>
     private static readonly TimeSpan ConditionInterval = TimeSpan.FromMilliseconds(20);
@@ -176,7 +176,7 @@ internal sealed partial class WriteCheck<T>(
     /// <summary>Injects the fault and waits for its duration. Promotes a replica meanwhile if the topology needs an operator.</summary>
     private async Task HoldFaultAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)
     {
-        var expectsFailover = topology.Resource.FailureDetectionTime < Duration
+        var expectsFailover = topology.Resource.FailureDetectionTime < (fault.Duration ?? TimeSpan.MaxValue)
             && FaultTargeting.CausesElection(fault.Definition, target, topology.GetVoters());
         _recorder.StartInjection(target.Node);
         await running.StartAsync(

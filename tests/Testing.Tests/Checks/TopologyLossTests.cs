@@ -55,8 +55,8 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     [Fact]
     public async Task A_fault_without_a_duration_waits_for_a_late_failover_and_a_check_without_a_failover_warns()
     {
-        // This leaves too little of the default 5 seconds for an election.
-        var detection = TimeSpan.FromMilliseconds(4990);
+        // Detection takes longer than the default 5 seconds, and leaves almost none of the brief fault for an election.
+        var detection = TimeSpan.FromMilliseconds(6990);
         await using var application = await TestApplication.StartAsync(app =>
         {
             app.AddRedisSentinel("sentinel").WithRuntime(RedisRuntime.Process).WithFaultInjection().WithFailoverTimes(downAfter: detection);
@@ -68,7 +68,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
         {
             var topology = application.Topology(name);
             await using var list = new IdList(topology.Options, Key);
-            var brief = await topology.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(5)), list.AddAsync, list.ReadAsync);
+            var brief = await topology.CheckWritesAsync(Fault.PartitionPrimary(TimeSpan.FromSeconds(7)), list.AddAsync, list.ReadAsync);
             var extended = await topology.CheckWritesAsync(Fault.PartitionPrimary(), list.AddAsync, list.ReadAsync);
 
             Assert.True(extended.Lost.Count > 0, $"{extended}");
