@@ -64,7 +64,7 @@ internal sealed class Baseline
 
     /// <summary>Gets a value indicating whether the app subscribed, or began its only work, too late in the run to be watched.</summary>
     public bool HasLateStart => First.Signals.Any(signal => signal.Kind == SignalKind.Subscription
-        ? GetSeries(signal, First).Waiting is [0, .., > 0]
+        ? GetSeries(signal, First).Waiting is [var first, .., var last] && last > first
         : signal.IsWork && !WatchesRedis && First.GetSeries(signal) is { Sightings.Length: > 1 } series
             && series.IdleTime < series.Duration / Parts);
 

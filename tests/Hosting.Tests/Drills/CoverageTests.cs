@@ -74,6 +74,7 @@ public sealed class CoverageTests
         }
 
         Assert.True(HasLateStart(worker, new()));
+        Assert.True(HasLateStart(new() { Subscriptions = 1 }, new() { Subscriptions = 2 }));
         Assert.True(HasLateStart(idle, worker));
         Assert.False(HasLateStart(new(), new()));
         Assert.False(HasLateStart(new(), idle));
