@@ -73,6 +73,24 @@ public sealed class LivePageTests(SharedRun run)
         Assert.Equal($"comparison-result {tone}", classes);
     }
 
+    [Fact]
+    public async Task A_comparison_shows_which_app_failed()
+    {
+        var page = await OpenAsync(run.AppHost, run.Browser);
+
+        var headings = await page.EvaluateAsync<string[]>(
+            """
+            async () => {
+              const { drawComparison } = await import('./drill-comparison.js');
+              const results = ['failed', 'exited', 'passed'].map(outcome => ({ resource: 'before', outcome }));
+              const table = drawComparison({ original: 'before', changed: 'after', change: 'Fix();' }, { scenarios: [], results });
+              return [...table.querySelectorAll('thead p')].slice(1).map(heading => heading.textContent);
+            }
+            """);
+
+        Assert.Equal(["before is the original app. It failed in 2 scenarios.", "after adds Fix();"], headings);
+    }
+
     /// <summary>Opens the address that the AppHost prints.</summary>
     internal static Task<IPage> OpenAsync(AppHostProcess appHost, Browser browser) => browser.OpenAsync(new Uri(
         appHost.Output.Split('\n').Single(line => line.StartsWith("Live view: ", StringComparison.Ordinal)).Split(' ')[^1]));

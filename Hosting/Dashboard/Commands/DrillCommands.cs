@@ -41,7 +41,7 @@ internal static class DrillCommands
     }
 
     /// <summary>Returns sentences that tell the user what a drill does to the apps and the data.</summary>
-    public static string DescribeEffect(DrillSlot slot) => "The apps are restarted several times, and your requests really run. "
+    public static string DescribeEffect(DrillSlot slot) => "The apps are restarted several times and receive real requests. "
         + (slot.Topology.Plan.DrillServers.Count > 0 ? "All Redis clients use a copy of the data, which is discarded afterward."
             : slot.Topology.Plan.Directory.IsPersistent ? "The faults don't delete any keys."
             : "Keys can be evicted.");

@@ -80,11 +80,18 @@ const drawComparedRows = (apps, { scenarios, results, causes }) => scenarios.fil
     sides.map((side, index) => html('td', { 'data-app': apps[index] }, drawSide(side, impacts, causes))));
 });
 
+/** Shows which app the drill's findings belong to. @param {string} app @param {DrillReport} [report] */
+function drawFailureCount(app, report) {
+  const count = report?.results.filter(one => one.resource === app && ['failed', 'exited'].includes(one.outcome)).length ?? 0;
+  return count > 0 && html('b', {}, ` It failed in ${count} ${count === 1 ? 'scenario' : 'scenarios'}.`);
+}
+
 /** Draws a comparison. Without a report, it only introduces the two apps. @param {DrillComparison} apps @param {DrillReport} [report] */
 export function drawComparison({ original, changed, change }, report) {
   /** @param {string} title @param {Child[]} text */
   const heading = (title, ...text) => html('th', { scope: 'col' }, html('strong', {}, title), html('p', {}, text));
-  const legend = "Each bar is one request, and its height is the user's wait. The fault is shaded, and recovery counts from its end.";
+  const legend = "Each bar is one request, and its height is the user's wait. The fault is shaded, and recovery counts from its end. "
+    + 'Requests are counted until the app recovers. A slow request takes over twice its usual time plus 400 ms.';
   return html(
     'table',
     { class: 'comparison', 'aria-label': `${original} compared with ${changed}` },
@@ -93,7 +100,7 @@ export function drawComparison({ original, changed, change }, report) {
       'tr',
       {},
       report && heading('Scenario', 'Both apps get the same fault.'),
-      heading('Without the fix', html('b', {}, original), ' is the original app.'),
-      heading('How do I fix it?', html('b', {}, changed), ' adds ', html('code', {}, change)))),
+      heading('Without the fix', html('b', {}, original), ' is the original app.', drawFailureCount(original, report)),
+      heading('How do I fix it?', html('b', {}, changed), ' adds ', html('code', {}, change), drawFailureCount(changed, report)))),
     report && html('tbody', {}, drawComparedRows([original, changed], report)));
 }
