@@ -88,6 +88,8 @@ internal sealed class KeyPatterns
             }
         }
 
+        // One in 32 Base64url identifiers starts with punctuation, which would look like separate, infrequent work.
+        kept = kept == segment.Length || segment[..kept].ContainsAny(Letters) ? kept : 0;
         Encoding.ASCII.GetChars(segment[..kept], buffer);
         buffer[kept] = '*';
         return kept < segment.Length ? kept + 1 : kept;
