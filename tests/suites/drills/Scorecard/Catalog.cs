@@ -81,7 +81,10 @@ internal static class Catalog
         new("fusion-cache", "FusionCache 2.9.0", Quit, Wait with { Cause = $"gives-up-at-startup/{Client}" }),
         new("data-protection", "Data Protection 10.0.15", Background),
         new("signalr", "SignalR 10.0.15"),
-        new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background) { Unreliable = [SlowRedis, SilentConnections] },
+        new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background)
+        {
+            Unreliable = [SlowRedis, SilentConnections, DemotedPrimary],
+        },
         new("orleans", "Orleans 10.4.2", Quit, Wait),
         new("distributed-lock", "DistributedLock.Redis 1.1.1", Quit, Background),
         new("redlock", "RedLock.net 2.3.2", Quit),
@@ -122,7 +125,7 @@ internal static class Catalog
 
         if (app.IsCompared)
         {
-            yield return With("resilience") with { Unreliable = [.. app.Unreliable.Except([SilentConnections])] };
+            yield return With("resilience") with { Unreliable = [.. app.Unreliable.Except([SilentConnections, DemotedPrimary])] };
         }
     }
 

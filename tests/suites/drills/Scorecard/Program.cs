@@ -123,7 +123,8 @@ IEnumerable<string> FindProblems(AppRun run)
             yield return $"The outcome of {scenario} is {result.Outcome}, but the scorecard has {recorded?.ToString() ?? "none"}.";
         }
 
-        if (Array.Find(run.App.Fixes, fix => fix.Scenario == scenario)?.Cause is { } cause
+        var hasPassedByChance = run.App.Unreliable.Contains(scenario) && result.Outcome == DrillOutcome.Passed;
+        if (!hasPassedByChance && Array.Find(run.App.Fixes, fix => fix.Scenario == scenario)?.Cause is { } cause
             && result.Cause?.StartsWith(cause, StringComparison.Ordinal) != true)
         {
             yield return $"The cause in {scenario} is {result.Cause ?? "none"} instead of {cause}.";
