@@ -91,7 +91,7 @@ export function drawComparison({ original, changed, change }, report) {
   /** @param {string} title @param {Child[]} text */
   const heading = (title, ...text) => html('th', { scope: 'col' }, html('strong', {}, title), html('p', {}, text));
   const legend = "Each bar is one request, and its height is the user's wait. The fault is shaded, and recovery counts from its end. "
-    + 'Requests are counted until the app recovers. A slow request takes over twice its usual time plus 400 ms.';
+    + 'Requests are counted until recovery. A slow request takes over twice its usual time plus 400 ms.';
   return html(
     'table',
     { class: 'comparison', 'aria-label': `${original} compared with ${changed}` },
