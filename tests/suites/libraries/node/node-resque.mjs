@@ -16,9 +16,15 @@ await use('node-resque', async disturb => {
   scheduler.start()
 
   for (let number = 0; number < 20; number++) {
-    if (number === 10) await disturb()
+    if (number === 10) {
+      // node-resque loses a job if the reply that delivers it is lost, so no job may be in transit when the leader is killed.
+      await eventually('the first jobs are done', () => done.size === 10)
+      await queue.enqueue('held', 'add', [20])
+      await disturb()
+      worker.queues.push('held')
+    }
     await eventually('the job is enqueued', () =>
       (number % 2 ? queue.enqueueIn(100, 'sums', 'add', [number]) : queue.enqueue('sums', 'add', [number])).then(() => true))
   }
-  await eventually('all jobs are done', () => done.size === 20, 60)
+  await eventually('all jobs are done', () => done.size === 21, 60)
 })
