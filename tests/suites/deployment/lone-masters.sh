@@ -23,14 +23,16 @@ end() {
 knows_all_masters() { ask "$1" cluster nodes | awk -v all=${#machines[@]} 'NF > 8 && $3 !~ /fail/ { known++ } END { exit known != all }'; }
 await() {
   local deadline=$((SECONDS + patience)) machine
-  for machine in "${machines[@]}"; do
+  # The lost master comes first, because the others look healthy until they notice that it has failed.
+  for machine in $lost "${machines[@]}"; do
     until on "$machine" cluster.sh ready >/dev/null 2>&1 && knows_all_masters "$machine"; do
       [ $SECONDS -lt $deadline ] || end "$1: $machine is not ready after $patience s"
       sleep 0.1
     done
   done
 }
-keys() { seq 100 | sed "s/.*/$1/" | ask cluster-1 | grep -cx "$2"; }
+# redis-cli reconnects for each redirection, which is slow with TLS.
+keys() { seq 100 | sed "s/.*/$1/" | timeout $patience "${cli[@]}" -c -h cluster-1 2>/dev/null | grep -cx "$2"; }
 
 make_world
 number=0

@@ -88,23 +88,30 @@ check_neighbor() {
   echo "The neighbor can connect to none of $(wc -w <<<"$ports") listening ports."
 }
 
+# write_to_all ROUND TIMEOUT
+write_to_all() {
+  local topology
+  for topology in master-replica sentinel cluster raft; do
+    curl --silent --show-error --fail --max-time "$2" --output /dev/null "$api/$topology/cache" \
+      --json "{\"key\":\"key-$1\",\"value\":\"1\"}" || fail "Write $1 to $topology failed."
+  done
+}
+
 # Writes to every topology while the laptop loses its address and joins another network. No write may fail.
 check_address_change() {
-  local round topology writes=0
+  local round
   wait_until 60 'A healthy application' is_healthy
+  # The first requests include JIT compilation.
+  write_to_all 0 15
   for round in $(seq 150); do
     case $round in
       25) ip address flush dev wlan0 ;;
       75) ip address add 192.168.78.20/24 dev wlan0 && ip route add default via 192.168.78.1 ;;
     esac
-    for topology in master-replica sentinel cluster raft; do
-      curl --silent --fail --max-time 2 --output /dev/null "$api/$topology/cache" --json "{\"key\":\"key-$round\",\"value\":\"1\"}" ||
-        fail "Write $round to $topology failed."
-      writes=$((writes + 1))
-    done
+    write_to_all "$round" 2
     is_healthy || fail "The application became unhealthy in round $round."
   done
-  echo "All $writes writes succeeded during the address change."
+  echo "All $round writes to each topology succeeded during the address change."
 }
 
 is_clean() { [ -z "$(dev "$CLI" ps --all --quiet; dev "$CLI" volume ls --quiet --filter name=redis-topologies-)" ]; }
