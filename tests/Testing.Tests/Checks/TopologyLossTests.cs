@@ -53,6 +53,20 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
+    public async Task A_fault_without_a_duration_outlasts_the_default_detection_time_of_Sentinel()
+    {
+        await using var application = await TestApplication.StartAsync(app => app.AddRedisSentinel("sentinel")
+            .WithRuntime(RedisRuntime.Process).WithFaultInjection().WithFailoverTimes(downAfter: TimeSpan.FromSeconds(30)));
+        var topology = application.Topology("sentinel");
+        await using var list = new IdList(topology.Options, Key);
+
+        var report = await topology.CheckWritesAsync(Fault.PartitionPrimary(), list.AddAsync, list.ReadAsync);
+
+        Assert.True(report.Lost.Count > 0, $"{report}");
+    }
+
+    [Fact]
     public async Task A_fault_without_a_duration_waits_for_a_late_failover_and_a_check_without_a_failover_warns()
     {
         // Detection takes longer than the default 5 seconds, and leaves almost none of the brief fault for an election.
