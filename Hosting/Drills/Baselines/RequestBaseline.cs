@@ -11,7 +11,7 @@ internal sealed class RequestBaseline
     /// <summary>The seconds up to which no request counts as stalled. It allows for pauses on a busy machine.</summary>
     private const double MinStall = 2;
 
-    /// <summary>The added latency that a user notices, in seconds.</summary>
+    /// <summary>The added latency that a user notices, in seconds. The legend in drill-comparison.js states this value.</summary>
     private const double NoticeableDelay = 0.4;
 
     /// <summary>The largest increase in the share of failed or slow requests that a short baseline can plausibly have missed.</summary>
