@@ -21,9 +21,13 @@ configuration=/tmp/${MACHINE:+placement/$MACHINE/${ZONE:--}/}node.conf
 # cache-1.cache.shop.svc.cluster.local, which resolve in every namespace and for every pod of the StatefulSet.
 domain=
 if [ -n "${AGENT_DIRECTORY-}" ]; then
-  while read -r _ entry _; do
-    case $entry in "$node.${node%-*}".*) domain=${entry#*.*.} ;; esac
-  done </etc/hosts
+  # The kubelet truncates and rewrites /etc/hosts whenever it starts one of the pod's containers.
+  hosts_retries=10
+  until hosts_text=$(cat /etc/hosts) && [ -n "$hosts_text" ]; do
+    [ $((hosts_retries -= 1)) -ge 0 ] || because "/etc/hosts is empty, so the pod's host name is unknown. Delete the pod." || exit
+    sleep 1
+  done
+  domain=$(echo "$hosts_text" | awk -v prefix="$node.${node%-*}." 'index($2, prefix) == 1 { print substr($2, length(prefix) + 1); exit }')
 fi
 host_of() {
   case $1 in

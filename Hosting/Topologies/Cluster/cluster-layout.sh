@@ -53,6 +53,8 @@ describe_node() {
 
 # change_layout SHARDS CAN_RESHARD: performs one step. Prints what it did or is waiting for, and succeeds if nothing is left to do.
 change_layout() {
+  [ ! -s $lost_slots ] || because "waiting for $node to reclaim its hash slots" || return
+  finish_assignment || return
   layout=$(describe_cluster)
   # shellcheck disable=SC2046 # Each word is an argument.
   set -- $(echo "$layout" | plan_step "$1" "$2")
@@ -70,6 +72,9 @@ change_layout() {
   return 1
 }
 
+# This file exists until all the slots of a new cluster are assigned. It has a line for each master: NAME FIRST_SLOT LAST_SLOT.
+assignment_file=/data/slot-assignment-v1
+
 # Assigns the slots of a new cluster, unless a node already knows of any.
 assign_slots() {
   for member in $nodes; do [ "$(slots_assigned "$member")" = 0 ] || because 'waiting for the nodes to meet' || return; done
@@ -77,10 +82,33 @@ assign_slots() {
   for member; do
     number=$((number + 1))
     next=$((16384 * number / $#))
-    query "$member" cluster addslotsrange $first $((next - 1)) >/dev/null
+    echo "$member $first $((next - 1))"
     first=$next
-  done
-  echo "assigned the hash slots to $*"
+  done | save_file $assignment_file
+  finish_assignment
+}
+
+# Assigns the saved slots that have no owner yet, and succeeds if there are none.
+finish_assignment() {
+  [ -s $assignment_file ] || return 0
+  views=$(all_views) pending=''
+  while read -r member ranges; do
+    ranges=$(echo "$views" | unowned_slots "$ranges")
+    [ -z "$ranges" ] || { pending="$pending $member" && assign_ranges "$member" "$ranges" </dev/null; }
+  done <$assignment_file
+  [ -z "$pending" ] || because "assigning the hash slots to$pending" || return
+  rm $assignment_file
+}
+
+# assign_ranges NODE RANGES: assigns slots to a node, or to another master if the node has since been removed or made a replica.
+assign_ranges() {
+  if contains "$nodes" "$1"; then owner=$1; else owner=$node; fi
+  owner=$(query "$owner" cluster nodes | awk -v name="$owner" '
+    $3 ~ /master/ && $3 !~ /fail|noaddr/ { split($2, at, ":"); address[$1] = $3 ~ /myself/ ? name : at[1] }
+    $3 ~ /myself/ { master = $4 == "-" ? $1 : $4 }
+    END { print address[master] }')
+  # shellcheck disable=SC2086 # Each number is an argument.
+  [ -z "$owner" ] || query "$owner" cluster addslotsrange $2 >/dev/null
 }
 
 # Waits before it fails over, because the replica may be a former master that has just handed over its role and is about to exit.

@@ -29,6 +29,8 @@ plan_step() {
       if (!owners) step(shards == wanted ? "assign" list(name) : "wait waiting for enough nodes to form " wanted " shards")
       attach_free_node()
       if (absent) protect_lone_masters()
+      if (lost && name[lost] == "-")
+        step("wait waiting for node " id[lost] " to respond. If it is gone, use CLUSTER FORGET and CLUSTER ADDSLOTSRANGE to replace it.")
       if (lost && !member[lost])
         step("wait " name[lost] " stopped before its hash slots were moved. Unless a replica takes over, restore the previous size.")
       if (lost || unsettled) step("wait waiting for " name[lost ? lost : unsettled] (lost || absent ? " to respond" : " to synchronize"))
@@ -101,8 +103,10 @@ plan_shards='
 
 plan_replicas='
   function replicate(n, s) { step("replicate " name[n] " " id[s] " " name[s]) }
-  # A node that has lost its data is not free while its old ID owns slots, because it may have to reclaim them.
-  function is_free(n) { return member[n] && state[n] != "down" && !(parent[n] in is_shard) && !slots[parent[n]] && !(name[n] in is_lost) }
+  # A node that has lost its data is not free while its old ID owns slots, because it may have to reclaim them. An owner whose name is
+  # unknown could be the old ID of any node.
+  function may_reclaim(n) { return name[n] in is_lost || "-" in is_lost }
+  function is_free(n) { return member[n] && state[n] != "down" && !(parent[n] in is_shard) && !slots[parent[n]] && !may_reclaim(n) }
   function is_movable(n) { return member[n] && parent[n] != n && parent[n] in is_shard }
   function unpaired_on(value,  n, total) {
     for (n = 1; n <= NR; n++) total += machine[n] == value && (is_free(n) || n in is_shard && copies(n) < 2)

@@ -29,25 +29,46 @@ placeholder_settings() {
   [ -z "$password" ] || printf 'requirepass "%s"\nmasterauth "%s"\n' "$password" "$password"
 }
 can_join() {
-  members=0 unreachable=0
+  views='' unreachable=0
   for peer in $(peers); do
     if [ -n "$(slots_assigned "$peer")" ]; then
-      members=$((members + 1))
-      query "$peer" cluster nodes | awk -v name="$node" '
-        { split($2, at, ","); has_replica[$4] }
-        at[2] == name && $3 !~ /fail/ { is_taken = 1 }
-        at[2] == name && NF > 8 {
-          lost = $1
-          if ($3 !~ /fail(,|$)/) is_taken = 1
-          for (i = 9; i <= NF; i++) { split($i, range, "-"); slots = slots range[1] " " (range[2] == "" ? range[1] : range[2]) " " }
-        }
-        END { if (is_taken || lost in has_replica) exit 1; printf "%s", slots }' >$lost_slots || return 1
+      views=$(echo "$views" && query "$peer" cluster nodes | grep @) || return 1
     elif [ -z "$(query "$peer" role)" ]; then
       unreachable=$((unreachable + 1))
     fi
   done
-  [ $members -gt 0 ] || [ $unreachable = 0 ]
+  find_lost_slots >$lost_slots && { [ -n "$views" ] || [ $unreachable = 0 ]; }
 }
+
+# Prints the slot ranges to reclaim, or fails if the node must wait. It combines the views of all peers, because a peer may not have
+# learned this node's name or slots.
+find_lost_slots() {
+  old_ids=$(echo "$views" | awk -v name="$node" '{ split($2, at, ",") } at[2] == name { printf " %s ", $1 }')
+  ranges=$(echo "$views" | awk -v ids="$old_ids" '
+    { has_replica[$4] }
+    NF && index(ids, " " $1 " ") {
+      if ($3 !~ /fail|noaddr/ || NF > 8 && $3 !~ /fail(,|$)/) exit 1
+      for (i = 9; i <= NF; i++) { has_slots[$1]; last = split($i, range, "-"); printf "%d %d ", range[1], range[last] }
+    }
+    END { for (id in has_slots) if (id in has_replica) exit 1 }') || return 1
+  echo "$views" | awk -v ids="$old_ids" '!index(ids, " " $1 " ")' | unowned_slots "$ranges"
+}
+
+# unowned_slots RANGES: reads CLUSTER NODES lines, and prints the parts of the ranges that none of those nodes owns. A range is its first
+# and last slot. A node accepts a slot if it doesn't know the owner yet, and the owner may then delete the slot's keys.
+unowned_slots() {
+  awk -v ranges="$1" '
+    function mark(first, last, value,  slot) { for (slot = first + 0; slot <= last + 0; slot++) is_free[slot] = value }
+    BEGIN { for (i = split(ranges, bound, " "); i > 0; i -= 2) mark(bound[i - 1], bound[i], 1) }
+    { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { parts = split($i, range, "-"); mark(range[1], range[parts], 0) } }
+    END {
+      for (i = 0; i < 16384; i++) if (is_free[i]) {
+        if (!is_free[i - 1]) printf "%d ", i
+        if (!is_free[i + 1]) printf "%d ", i
+      }
+    }'
+}
+all_views() { query_self cluster nodes; for peer in $(peers); do query "$peer" cluster nodes; done; }
 
 reconcile() {
   [ -n "$(slots_assigned 127.0.0.1)" ] || return 1
@@ -74,10 +95,24 @@ meet_peers() {
 # Reclaims the slots that this node owned before it lost its data. Bump the epoch first, because the claim with the highest epoch wins.
 reclaim_slots() {
   [ -s $lost_slots ] || return 0
-  # shellcheck disable=SC2046 # Each number is an argument.
-  query_self cluster bumpepoch >/dev/null && [ "$(query_self cluster addslotsrange $(cat $lost_slots))" = OK ] && rm $lost_slots &&
+  knows_current_epoch && own_view=$(query_self cluster nodes | grep @) || return 1
+  ranges=$({ echo "$own_view" && all_views | grep myself; } | unowned_slots "$(cat $lost_slots)")
+  if [ -n "$ranges" ] && echo "$own_view" | grep -q myself,master; then
+    # shellcheck disable=SC2086 # Each number is an argument.
+    query_self cluster bumpepoch | grep -qE '^(BUMPED|STILL)' && [ "$(query_self cluster addslotsrange $ranges)" = OK ] || return 1
     log 'reclaimed its hash slots, but their keys were lost'
+  elif [ -n "$ranges" ]; then
+    log "could not reclaim its hash slots, because it's a replica. Run 'redis-cli --cluster check' to find slots without an owner."
+  fi
+  rm $lost_slots
 }
+
+# A new node starts at epoch 0, and learns the cluster's epoch only after a handshake with a peer has finished.
+knows_current_epoch() {
+  highest_epoch=$(for peer in $(peers); do epoch_of "$peer"; done | sort -n | tail -n 1) own_epoch=$(epoch_of 127.0.0.1)
+  [ -n "$highest_epoch" ] && [ "${own_epoch:--1}" -ge "$highest_epoch" ]
+}
+epoch_of() { query "$1" cluster info | field cluster_current_epoch; }
 
 # A replica keeps using its master's old IP address, so attach it again if the address has changed.
 follow_master_address() {

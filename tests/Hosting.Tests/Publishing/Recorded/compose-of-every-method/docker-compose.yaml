@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: bc1e5530
+      redis-topologies.script: a3532f77
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

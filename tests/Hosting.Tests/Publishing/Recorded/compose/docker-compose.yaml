@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "23fd4293"
+      redis-topologies.script: "29aa97a2"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: bc1e5530
+      redis-topologies.script: a3532f77
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "50a0912f"
+      redis-topologies.script: e41a2676
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "6e3cb93c"
+      redis-topologies.script: da5eb054
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ca848972
+      redis-topologies.script: "55e01599"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -237,7 +237,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "239eb5e9"
+      redis-topologies.script: "002ca1a5"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

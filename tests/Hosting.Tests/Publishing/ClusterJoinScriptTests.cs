@@ -1,0 +1,98 @@
+using RedisTopologies.Hosting.Publishing;
+using TestServers;
+
+namespace Hosting.Tests.Publishing;
+
+/// <summary>
+/// Tests how a published cluster node gets its slots when its peers disagree or don't reply. The deployment suite uses real servers.
+/// </summary>
+public sealed class ClusterJoinScriptTests
+{
+    private const string Named = "old 10.0.0.1:6379@16379,n1 master,fail - 0 0 1 disconnected";
+    private const string Unnamed = "old 10.0.0.1:6379@16379 master,fail - 0 0 1 disconnected";
+    private const string Other = "other 10.0.0.2:6379@16379,n2 myself,master - 0 0 2 connected";
+
+    [Theory]
+    [InlineData($"{Named} 0-99 200 16383", $"{Named} 0-99 200 16383", "0 99 200 200 16383 16383")]
+    [InlineData($"{Named} 0-99", $"{Unnamed} 0-99", "0 99")]
+    [InlineData($"{Unnamed} 0-99", Named, "0 99")]
+    [InlineData($"{Other} 10-19 [20-<-old]", $"{Named} 0-99", "0 9 20 99")]
+    [InlineData($"{Named} 0-99", "old :0@0 master,noaddr - 0 0 1 disconnected", "0 99")]
+    [InlineData(Named, $"{Other} 0-99", "")]
+    [InlineData($"{Named} 0-99", "", "wait")]
+    [InlineData($"{Named} 0-99", "old 10.0.0.1:6379@16379 master,fail? - 0 0 1 disconnected 0-99", "wait")]
+    [InlineData($"{Named} 0-99", "replica 10.0.0.3:6379@16379,n3 myself,slave old 0 0 1 connected", "wait")]
+    public async Task A_node_without_data_combines_the_views_of_its_peers(string second, string third, string expected) =>
+        Assert.Equal(expected, await RunAsync($$"""
+            slots_assigned() { echo 16384; }
+            query() { case $1 in n2) echo '{{second}}' ;; n3) echo '{{third}}' ;; esac; }
+            if can_join; then cat $lost_slots; else echo wait; fi
+            """));
+
+    [Theory]
+    [InlineData(0, "master", "100-200", "wait")]
+    [InlineData(5, "master", "100-200", "0 99")]
+    [InlineData(5, "master", "50-200", "0 49")]
+    [InlineData(5, "master", "0-200", "")]
+    [InlineData(5, "slave", "100-200", "")]
+    public async Task A_master_that_knows_the_epoch_reclaims_only_unowned_slots(int epoch, string role, string owned, string expected) =>
+        Assert.Equal(expected, await RunAsync($$"""
+            query() {
+              case "$*" in
+                '127.0.0.1 cluster info') echo cluster_current_epoch:{{epoch}} ;;
+                '127.0.0.1 cluster nodes') echo 'id :6379@16379 myself,{{role}}' ;;
+                'n2 cluster info') echo cluster_current_epoch:5 ;;
+                'n2 cluster nodes') echo '{{Other}} {{owned}}' ;;
+                *bumpepoch) echo BUMPED ;;
+                *addslotsrange*) shift 3; echo "$*" >&3; echo OK ;;
+              esac
+            }
+            echo 0 99 >$lost_slots
+            reclaim_slots 3>&1 >/dev/null && [ ! -e $lost_slots ] || echo wait
+            """));
+
+    [Theory]
+    [InlineData("n1 n2 n3", "myself,master -", "n3")]
+    [InlineData("n1 n2 n3", "myself,slave other", "10.0.0.2")]
+    [InlineData("n1 n2", "myself,master -", "n1")]
+    public async Task An_interrupted_assignment_continues_with_the_unowned_slots(string nodes, string role, string owner) =>
+        Assert.Equal($"{owner} cluster addslotsrange 12000 16383\nfinished", await RunAsync($$"""
+            slots_assigned() { echo 0; }
+            query() { :; }
+            assign_slots n1 n2 n3 >/dev/null
+            query() {
+              case "$*" in
+                'n2 cluster nodes') echo "{{Other}} $owned" ;;
+                *nodes) echo 'other 10.0.0.2:6379@16379,n2 master -'; echo 'id :6379@16379 {{role}}' ;;
+                *) echo "$*" >&3 ;;
+              esac
+            }
+            nodes='{{nodes}}' owned=0-11999
+            change_layout 3 1 3>&1 >/dev/null
+            owned=0-16383
+            finish_assignment && [ ! -e $assignment_file ] && echo finished
+            """));
+
+    [Fact]
+    public async Task An_empty_node_is_not_made_a_replica_while_a_failed_owner_has_no_name() =>
+        Assert.StartsWith(
+            "wait waiting for node b",
+            await RunAsync("""
+                printf '%s - -\n' 'a n1 up 1 - 5461' 'b - down 0 - 5461' 'c n3 up 1 - 5462' 'd n2 up 1 - 0' | plan_step 3 1
+                """),
+            StringComparison.Ordinal);
+
+    private static async Task<string> RunAsync(string commands)
+    {
+        string[] files = ["node.sh", "cluster.sh", "cluster-plan.sh", "cluster-layout.sh"];
+        var script = $"""
+            NODE=n1 nodes='n1 n2 n3'
+            {string.Concat(files.Select(NodeScript.Read))}
+            directory=$(mktemp -d) && cd "$directory" || exit
+            trap 'rm -r "$directory"' EXIT
+            lost_slots=lost-slots assignment_file=assignment
+            {commands}
+            """;
+        return (await Tool.RunAsync("sh", ["-c", script])).Trim();
+    }
+}
