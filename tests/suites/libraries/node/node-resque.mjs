@@ -8,7 +8,9 @@ await use('node-resque', async disturb => {
   const queue = new Queue({ connection }, jobs)
   const worker = new Worker({ connection, queues: ['sums'], timeout: 50 }, jobs)
   const scheduler = new Scheduler({ connection })
-  for (const one of [queue, worker, scheduler]) one.on('error', () => {})
+  for (const one of [queue, worker]) one.on('error', () => {})
+  // The scheduler stops polling after an error reply, such as TIMEOUT during an election.
+  scheduler.on('error', () => setTimeout(() => scheduler.poll().catch(error => scheduler.emit('error', error)), 1000))
   await queue.connect()
   await worker.connect()
   await scheduler.connect()
