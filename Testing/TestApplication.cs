@@ -26,8 +26,8 @@ public sealed class TestApplication : IAsyncDisposable
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The shutdown timeout. The orchestrator waits ten seconds before it kills an unresponsive process, and a busy machine needs extra
-    /// time.
+    /// The maximum shutdown time, which applies if the host's own timeout is longer. The orchestrator waits ten seconds before it kills
+    /// an unresponsive process, and a busy machine needs extra time.
     /// </summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
@@ -158,6 +158,10 @@ public sealed class TestApplication : IAsyncDisposable
         new() { BaseAddress = Application.GetEndpoint(resource, endpoint) };
 
     /// <summary>Writes the report to the output callback and stops all resources. Subsequent calls have no effect.</summary>
+    /// <remarks>
+    /// If the host's shutdown timeout (30 seconds by default) cancels the shutdown, this method doesn't throw. It writes a warning to the
+    /// output callback, or to standard error if there is no callback.
+    /// </remarks>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true))
@@ -281,13 +285,22 @@ public sealed class TestApplication : IAsyncDisposable
         {
             await Application.StopAsync(timeout.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException exception) when (timeout.IsCancellationRequested)
+        catch (Exception exception) when (timeout.IsCancellationRequested && IsCancellation(exception))
         {
             throw new TimeoutException($"The application did not stop within {StopTimeout.TotalSeconds} s.\n{Report}", exception);
+        }
+        catch (Exception exception) when (IsCancellation(exception))
+        {
+            // If the orchestrator doesn't respond, Aspire waits for the host's timeout. The remaining services then get a canceled token.
+            var write = _output ?? Console.Error.WriteLine;
+            write($"The shutdown timed out or was canceled, so some resources might still be running.\n{exception}");
         }
         finally
         {
             await Application.DisposeAsync().ConfigureAwait(false);
         }
+
+        static bool IsCancellation(Exception exception) =>
+            exception is OperationCanceledException || (exception is AggregateException all && all.InnerExceptions.All(IsCancellation));
     }
 }
