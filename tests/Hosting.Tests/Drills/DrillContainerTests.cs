@@ -28,8 +28,11 @@ public sealed class DrillContainerTests
             });
             await application.Cache.Nodes[0].AskAsync("SET", "kept", "1");
 
+            // Each command of "fresh" opens a connection, which the drill identifies with 'docker inspect'. On a busy machine, that takes
+            // too long for the short baseline of the other tests.
             var report = await application.DrillAsync(
-                [DrillScenario.DemotedPrimary, DrillScenario.EmptyRestart], options => options.RecoveryTimeout = TimeSpan.FromSeconds(12));
+                [DrillScenario.DemotedPrimary, DrillScenario.EmptyRestart],
+                options => (options.Baseline, options.RecoveryTimeout) = (new DrillOptions().Baseline, TimeSpan.FromSeconds(12)));
 
             report.AssertResults("stuck demoted-primary Failed stays-on-replica");
             Assert.Equal(
