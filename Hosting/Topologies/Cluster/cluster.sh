@@ -54,8 +54,8 @@ find_lost_slots() {
   echo "$views" | awk -v ids="$old_ids" '!index(ids, " " $1 " ")' | unowned_slots "$ranges"
 }
 
-# unowned_slots RANGES: reads CLUSTER NODES lines, and prints the parts of the ranges that none of those nodes owns. A range is its first
-# and last slot. A node accepts a slot if it doesn't know the owner yet, and the owner may then delete the slot's keys.
+# unowned_slots RANGES: reads CLUSTER NODES lines, and prints the parts of the ranges that none of those nodes owns. Each range is written
+# as FIRST LAST. Claim only unowned slots: if a node claims a slot that has an owner, the owner can delete the keys in that slot.
 unowned_slots() {
   awk -v ranges="$1" '
     function mark(first, last, value,  slot) { for (slot = first + 0; slot <= last + 0; slot++) is_free[slot] = value }
@@ -96,7 +96,7 @@ meet_peers() {
 reclaim_slots() {
   [ -s $lost_slots ] || return 0
   knows_current_epoch && own_view=$(query_self cluster nodes | grep @) || return 1
-  ranges=$({ echo "$own_view" && all_views | grep myself; } | unowned_slots "$(cat $lost_slots)")
+  ranges=$({ echo "$own_view" && all_views | without_old_ids; } | unowned_slots "$(cat $lost_slots)")
   if [ -n "$ranges" ] && echo "$own_view" | grep -q myself,master; then
     # shellcheck disable=SC2086 # Each number is an argument.
     query_self cluster bumpepoch | grep -qE '^(BUMPED|STILL)' && [ "$(query_self cluster addslotsrange $ranges)" = OK ] || return 1
@@ -107,7 +107,10 @@ reclaim_slots() {
   rm $lost_slots
 }
 
-# A new node starts at epoch 0, and learns the cluster's epoch only after a handshake with a peer has finished.
+# Removes the CLUSTER NODES lines that could describe this node before it lost its data: those with its name, and those without a name.
+without_old_ids() { awk -v name="$node" '{ split($2, at, ",") } $3 ~ /myself/ || at[2] != "" && at[2] != name'; }
+
+# Succeeds if at least one peer replies and none has a higher epoch than this node. A new node has epoch 0 until its first handshake.
 knows_current_epoch() {
   highest_epoch=$(for peer in $(peers); do epoch_of "$peer"; done | sort -n | tail -n 1) own_epoch=$(epoch_of 127.0.0.1)
   [ -n "$highest_epoch" ] && [ "${own_epoch:--1}" -ge "$highest_epoch" ]

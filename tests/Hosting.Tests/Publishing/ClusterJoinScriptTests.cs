@@ -34,6 +34,9 @@ public sealed class ClusterJoinScriptTests
     [InlineData(5, "master", "100-200", "0 99")]
     [InlineData(5, "master", "50-200", "0 49")]
     [InlineData(5, "master", "0-200", "")]
+    [InlineData(5, "master", $"100-200\n{Named} 0-99", "0 99")]
+    [InlineData(5, "master", $"100-200\n{Unnamed} 0-99", "0 99")]
+    [InlineData(5, "master", "100-200\nthird 10.0.0.3:6379@16379,n3 master,fail - 0 0 5 disconnected 50-99", "0 49")]
     [InlineData(5, "slave", "100-200", "")]
     public async Task A_master_that_knows_the_epoch_reclaims_only_unowned_slots(int epoch, string role, string owned, string expected) =>
         Assert.Equal(expected, await RunAsync($$"""
@@ -71,6 +74,14 @@ public sealed class ClusterJoinScriptTests
             change_layout 3 1 3>&1 >/dev/null
             owned=0-16383
             finish_assignment && [ ! -e $assignment_file ] && echo finished
+            """));
+
+    [Fact]
+    public async Task The_layout_does_not_change_until_lost_slots_are_reclaimed() =>
+        Assert.Equal("waiting for n1 to reclaim its hash slots\nunfinished", await RunAsync("""
+            query() { echo "$*" >&3; }
+            echo 0 99 >$lost_slots
+            change_layout 3 1 3>&1 || echo unfinished
             """));
 
     [Fact]

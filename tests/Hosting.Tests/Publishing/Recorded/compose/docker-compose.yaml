@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "55e01599"
+      redis-topologies.script: "05ab39b7"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
