@@ -36,7 +36,9 @@ internal static class ProcessRunner
 
             var output = process.StandardOutput.ReadToEndAsync();
             var error = process.StandardError.ReadToEndAsync();
-            if (!process.WaitForExit(timeout))
+
+            // The thread pool quickly replaces a thread that blocks on a task. WaitForExit could starve the pool and stall the relays.
+            if (!process.WaitForExitAsync().Wait(timeout))
             {
                 process.Kill(entireProcessTree: true);
                 return new(null, string.Empty, $"{command} timed out after {timeout.TotalSeconds} s");
