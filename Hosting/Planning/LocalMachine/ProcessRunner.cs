@@ -34,11 +34,11 @@ internal static class ProcessRunner
                 return new(null, string.Empty, $"{command} could not be started");
             }
 
-            var output = process.StandardOutput.ReadToEndAsync();
-            var error = process.StandardError.ReadToEndAsync();
+            var output = ReadUntilExitAsync(process, process.StandardOutput);
+            var error = ReadUntilExitAsync(process, process.StandardError);
 
             // The thread pool quickly replaces a thread that blocks on a task. WaitForExit could starve the pool and stall the relays.
-            if (!process.WaitForExitAsync().Wait(timeout))
+            if (!Task.WhenAll(output, error).Wait(timeout))
             {
                 process.Kill(entireProcessTree: true);
                 return new(null, string.Empty, $"{command} timed out after {timeout.TotalSeconds} s");
@@ -67,6 +67,18 @@ internal static class ProcessRunner
             await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Reads a stream and waits for the process on a dedicated thread, so that a busy thread pool can't cause a timeout.</summary>
+    private static Task<string> ReadUntilExitAsync(Process process, StreamReader stream) => Task.Factory.StartNew(
+        () =>
+        {
+            var text = stream.ReadToEnd();
+            process.WaitForExit();
+            return text;
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
 
     private static string FirstLine(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
         .FirstOrDefault(string.Empty);

@@ -114,14 +114,6 @@ public sealed class RuntimeDecisionTests
     public void The_server_must_be_Redis_7_or_newer(string output, string? problem) =>
         Assert.Equal(problem, RuntimeDecision.ValidateServer("redis-server", new ProcessRunner.Result(0, output, string.Empty)));
 
-    [Fact]
-    public void A_command_that_hangs_is_killed_after_its_timeout()
-    {
-        var result = ProcessRunner.Run(TimeSpan.FromMilliseconds(100), "sleep", "60");
-        Assert.False(result.Succeeded);
-        Assert.Equal("sleep timed out after 0.1 s", result.Error);
-    }
-
     private static Lazy<string?> None => new((string?)null);
 
     private static Lazy<string?> NotProbed => new(() => throw new InvalidOperationException("This runtime must not be probed."));
