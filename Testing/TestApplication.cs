@@ -169,8 +169,14 @@ public sealed class TestApplication : IAsyncDisposable
             return;
         }
 
-        _output?.Invoke(Report);
-        await StopAsync().ConfigureAwait(false);
+        try
+        {
+            _output?.Invoke(Report);
+        }
+        finally
+        {
+            await StopAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits until a condition is true, checking it whenever a resource changes.</summary>

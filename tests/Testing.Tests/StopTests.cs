@@ -32,6 +32,17 @@ public sealed class StopTests
         Assert.Contains(error, thrown.InnerExceptions);
     }
 
+    [Fact]
+    public async Task The_application_stops_even_if_the_output_callback_throws()
+    {
+        var application = await TestApplication.StartAsync(_ => { }, _ => throw new InvalidOperationException());
+        var stopped = application.Application.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped;
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => application.DisposeAsync().AsTask());
+
+        Assert.True(stopped.IsCancellationRequested);
+    }
+
     private static Task HangAsync(CancellationToken cancellationToken) => new TaskCompletionSource().Task.WaitAsync(cancellationToken);
 
     private Task<TestApplication> StartAsync(params Func<CancellationToken, Task>[] stops) => TestApplication.StartAsync(
