@@ -1,6 +1,10 @@
 # Functions for a Redis Cluster node. Nodes track each other by IP address and node ID. The address can change on every restart, and the ID
 # changes if the volume is lost. A CLUSTER NODES line has the format: id ip:port@bus,name flags master ping pong epoch link slot...
 address_of() { getent ahostsv4 "$(host_of "$1")" | awk '{ print $1; exit }'; }
+# On Kubernetes, use the copy of /etc/hosts. While the kubelet rewrites the file, a lookup can return the previous pod's address from DNS.
+own_address() {
+  echo "${hosts_text-}" | awk -v host="$(host_of "$node")" '$2 == host && $1 !~ /:/ { print $1; exit }' | grep . || address_of "$node"
+}
 # Clients connect to IP addresses, so the announced host name only identifies the node.
 announced_host=$node
 slots_assigned() { query "$1" cluster info | field cluster_slots_assigned; }
@@ -10,7 +14,7 @@ slots_assigned() { query "$1" cluster info | field cluster_slots_assigned; }
 # server that responds but serves no data, so that the nodes of a new cluster can detect each other.
 lost_slots=/data/lost-slots
 wait_to_start() {
-  address=$(address_of "$node")
+  address=$(own_address)
   [ ! -s /data/nodes.conf ] || return 0
   placeholder_settings | $server - >/dev/null &
   placeholder_pid=$!

@@ -93,6 +93,16 @@ public sealed class ClusterJoinScriptTests
                 """),
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("fd00::5 n1\n10.0.0.4 n10\n10.0.0.5 n1 alias", "10.0.0.5")]
+    [InlineData("", "10.0.0.9")]
+    public async Task A_node_prefers_the_IPv4_address_in_its_copy_of_the_hosts_file(string hosts, string expected) =>
+        Assert.Equal(expected, await RunAsync($$"""
+            getent() { echo 10.0.0.9 STREAM n1; }
+            hosts_text='{{hosts}}'
+            own_address
+            """));
+
     private static async Task<string> RunAsync(string commands)
     {
         string[] files = ["node.sh", "cluster.sh", "cluster-plan.sh", "cluster-layout.sh"];

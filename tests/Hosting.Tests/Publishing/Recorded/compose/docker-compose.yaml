@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "05ab39b7"
+      redis-topologies.script: e4996143
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
