@@ -95,29 +95,38 @@ public sealed class DashboardPage(IPage page, Uri login)
 
     private ILocator Spans => page.GetByRole(AriaRole.Region, new PageGetByRoleOptions { Name = "Trace detail" }).GetByRole(AriaRole.Row);
 
-    /// <summary>Locates a span's row in the selected trace.</summary>
-    /// <param name="name">The name of the span.</param>
-    /// <param name="resource">The resource that emitted the span.</param>
-    public ILocator Span(string name, string resource) =>
-        Spans.Filter(new LocatorFilterOptions { HasText = name })
+    /// <summary>Waits until the selected trace has exactly one span with the specified name and resource.</summary>
+    public async Task ExpectSpanAsync(string name, string resource)
+    {
+        var span = Spans.Filter(new LocatorFilterOptions { HasText = name })
             .Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
+        await RetryInTraceAsync(() => span.First.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds }));
+        await Assertions.Expect(span).ToHaveCountAsync(1);
+    }
 
     /// <summary>Clicks a span in the selected trace and retries until the expected detail appears.</summary>
     /// <remarks>The trace list remains visible briefly after navigation and contains rows with the same name.</remarks>
-    public async Task OpenSpanAsync(string name, ILocator detail)
+    public Task OpenSpanAsync(string name, ILocator detail) => RetryInTraceAsync(async () =>
     {
-        var span = Spans.Filter(new LocatorFilterOptions { HasText = name }).First;
+        await Spans.Filter(new LocatorFilterOptions { HasText = name }).First
+            .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+        await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
+    });
+
+    /// <summary>Reloads the page before each retry, because the dashboard can miss spans that arrive while it opens a trace.</summary>
+    private async Task RetryInTraceAsync(Func<Task> action)
+    {
         for (var attempt = 1; ; attempt++)
         {
-            await span.ClickAsync();
             try
             {
-                await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
+                await action();
                 return;
             }
             catch (TimeoutException) when (attempt < MaxClicks)
             {
-                await ScreenshotAsync($"no-details-{name}-{attempt}");
+                await ScreenshotAsync($"no-span-{attempt}");
+                await page.ReloadAsync();
             }
         }
     }

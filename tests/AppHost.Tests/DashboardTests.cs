@@ -71,7 +71,7 @@ public sealed class DashboardTests(SharedRun run)
         var (trace, response) = await WriteInTraceAsync(api, $"{mode}/cache");
 
         var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
-        await Assertions.Expect(dashboard.Span("POST /{mode}/cache", "api")).ToHaveCountAsync(1);
+        await dashboard.ExpectSpanAsync("POST /{mode}/cache", "api");
         await dashboard.OpenSpanAsync("SET", detail: dashboard.Page.GetByText("db.operation.name").First);
 
         var port = ((string)response["servedBy"]!).Split(':')[^1];
@@ -148,10 +148,10 @@ public sealed class DashboardTests(SharedRun run)
 
         var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
 
-        await Assertions.Expect(dashboard.Span("POST /{mode}/cache", "api")).ToHaveCountAsync(1);
+        await dashboard.ExpectSpanAsync("POST /{mode}/cache", "api");
         foreach (var node in RaftNodes)
         {
-            await Assertions.Expect(dashboard.Span("append", node)).ToHaveCountAsync(1);
+            await dashboard.ExpectSpanAsync("append", node);
         }
 
         await dashboard.ScreenshotAsync("raft-trace");
