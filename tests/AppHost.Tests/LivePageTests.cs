@@ -73,22 +73,29 @@ public sealed class LivePageTests(SharedRun run)
         Assert.Equal($"comparison-result {tone}", classes);
     }
 
-    [Fact]
-    public async Task A_comparison_shows_which_app_failed()
+    [Theory]
+    [InlineData("failed", "Handled 0 of 3 scenarios, Handled 2 of 3 scenarios")]
+    [InlineData("running", "")]
+    public async Task A_finished_comparison_counts_the_green_results_of_each_app(string outcome, string expected)
     {
         var page = await OpenAsync(run.AppHost, run.Browser);
 
-        var headings = await page.EvaluateAsync<string[]>(
+        var counts = await page.EvaluateAsync<string>(
             """
-            async () => {
+            async outcome => {
               const { drawComparison } = await import('./drill-comparison.js');
-              const results = ['failed', 'exited', 'passed'].map(outcome => ({ resource: 'before', outcome }));
-              const table = drawComparison({ original: 'before', changed: 'after', change: 'Fix();' }, { scenarios: [], results });
-              return [...table.querySelectorAll('thead p')].slice(1).map(heading => heading.textContent);
+              const scenarios = [{ name: 'a' }, { name: 'b' }, { name: 'c' }, { name: 'd', skipReason: 'It needs replicas.' }];
+              const resultsOf = (resource, maxMilliseconds) => ['passed', 'inconclusive', 'passed'].map(outcome => ({
+                resource, outcome, findings: [], impact: { isAffected: true, requests: [{ sent: 9, failed: 0, slow: 1, maxMilliseconds }] },
+              }));
+              const results = [...resultsOf('before', 5000), ...resultsOf('after', 500)];
+              const table = drawComparison({ original: 'before', changed: 'after' }, { outcome, scenarios, results, causes: [] });
+              return [...table.querySelectorAll('.comparison-count')].map(count => count.textContent).join(', ');
             }
-            """);
+            """,
+            outcome);
 
-        Assert.Equal(["before is the original app. It failed in 2 scenarios.", "after adds Fix();"], headings);
+        Assert.Equal(expected, counts);
     }
 
     /// <summary>Opens the address that the AppHost prints.</summary>

@@ -54,7 +54,7 @@ function drawStatistics({ outcome, seconds }, impact) {
 /** @param {DrillResult | undefined} result @param {DrillImpact[]} impacts @param {DrillCause[]} causes */
 function drawSide(result, impacts, causes) {
   const cause = causes.find(one => one.id === result?.cause);
-  const explanation = cause && html('p', { class: 'muted' }, cause.title);
+  const explanation = cause && html('p', { class: 'muted' }, [cause.title, result?.findings[0]?.evidence[0]].join(' '));
   if (!result?.impact) {
     const state = result?.outcome === 'running' ? [icon('busy'), 'Measuring'] : result?.outcome === 'pending' ? 'Pending' : 'Not measured';
     return [html('p', { class: 'comparison-state muted' }, state), explanation];
@@ -80,16 +80,20 @@ const drawComparedRows = (apps, { scenarios, results, causes }) => scenarios.fil
     sides.map((side, index) => html('td', { 'data-app': apps[index] }, drawSide(side, impacts, causes))));
 });
 
-/** Shows which app the drill's findings belong to. @param {string} app @param {DrillReport} [report] */
-function drawFailureCount(app, report) {
-  const count = report?.results.filter(one => one.resource === app && ['failed', 'exited'].includes(one.outcome)).length ?? 0;
-  return count > 0 && html('b', {}, ` It failed in ${count} ${count === 1 ? 'scenario' : 'scenarios'}.`);
+/** Shows how many of an app's results are green, once the drill has ended. @param {string} app @param {DrillReport} [report] */
+function drawSuccessCount(app, report) {
+  if (!report || report.outcome === 'running') {
+    return undefined;
+  }
+  const count = report.results.filter(one => one.resource === app && one.impact && getHeadline(one, one.impact)[0] === 'success').length;
+  const total = report.scenarios.filter(one => !one.skipReason).length;
+  return html('b', { class: 'comparison-count' }, `Handled ${count} of ${total} ${total === 1 ? 'scenario' : 'scenarios'}`);
 }
 
 /** Draws a comparison. Without a report, it only introduces the two apps. @param {DrillComparison} apps @param {DrillReport} [report] */
 export function drawComparison({ original, changed, change }, report) {
-  /** @param {string} title @param {Child[]} text */
-  const heading = (title, ...text) => html('th', { scope: 'col' }, html('strong', {}, title), html('p', {}, text));
+  /** @param {string} title @param {Child} count @param {Child[]} text */
+  const heading = (title, count, ...text) => html('th', { scope: 'col' }, html('strong', {}, title), count, html('p', {}, text));
   const legend = "Each bar is one request, and its height is the user's wait. The fault is shaded, and recovery counts from its end. "
     + 'Requests are counted until recovery. A slow request takes over twice its usual time plus 400 ms.';
   return html(
@@ -99,8 +103,8 @@ export function drawComparison({ original, changed, change }, report) {
     html('thead', {}, html(
       'tr',
       {},
-      report && heading('Scenario', 'Both apps get the same fault.'),
-      heading('Without the fix', html('b', {}, original), ' is the original app.', drawFailureCount(original, report)),
-      heading('How do I fix it?', html('b', {}, changed), ' adds ', html('code', {}, change), drawFailureCount(changed, report)))),
+      report && heading('Scenario', undefined, 'Both apps get the same fault.'),
+      heading('Without the fix', drawSuccessCount(original, report), html('b', {}, original), ' is the original app.'),
+      heading('How do I fix it?', drawSuccessCount(changed, report), html('b', {}, changed), ' adds ', html('code', {}, change)))),
     report && html('tbody', {}, drawComparedRows([original, changed], report)));
 }
