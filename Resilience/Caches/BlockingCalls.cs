@@ -1,13 +1,17 @@
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Runs blocking calls on dedicated threads, so that their callers can stop waiting.</summary>
-/// <remarks>The thread pool can't be used: a burst of synchronous callers would occupy it, and then time out on a healthy Redis.</remarks>
+/// <remarks>
+/// <para>The thread pool can't be used: a burst of synchronous callers would occupy it, and then time out on a healthy Redis.</para>
+/// <para>A thread is replaced after a call fails. StackExchange.Redis before 3.2 can mistake the completion of a failed call for that of
+/// the thread's next call, which then returns without its own result or error.</para>
+/// </remarks>
 internal sealed class BlockingCalls : TaskScheduler
 {
     /// <summary>The number of concurrent calls. Further calls wait in the queue, which stops growing once the cache is bypassed.</summary>
     private const int MaxThreads = 256;
 
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Queue<Task> _queue = new();
     private int _threads;
@@ -24,7 +28,7 @@ internal sealed class BlockingCalls : TaskScheduler
             Monitor.Pulse(_queue);
             if (_queue.Count > _idle && _threads < MaxThreads)
             {
-                new Thread(Work) { IsBackground = true, Name = "Redis cache call" }.UnsafeStart();
+                StartThread();
                 _threads++;
             }
         }
@@ -34,11 +38,18 @@ internal sealed class BlockingCalls : TaskScheduler
 
     protected override IEnumerable<Task>? GetScheduledTasks() => null;
 
+    private void StartThread() => new Thread(Work) { IsBackground = true, Name = "Redis cache call" }.UnsafeStart();
+
     private void Work()
     {
         while (Take() is { } task)
         {
             TryExecuteTask(task);
+            if (task.IsFaulted)
+            {
+                StartThread();
+                return;
+            }
         }
     }
 

@@ -87,9 +87,9 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
         var bytes = api switch
         {
             Api.Async => await Cache.GetAsync(key),
-            Api.Sync => await Task.Run(() => Cache.Get(key)),
+            Api.Sync => await OnNewThreadAsync(() => Cache.Get(key)),
             Api.BufferAsync => await Cache.TryGetAsync(key, buffer) ? buffer.WrittenSpan.ToArray() : null,
-            Api.BufferSync => await Task.Run(() => Cache.TryGet(key, buffer)) ? buffer.WrittenSpan.ToArray() : null,
+            Api.BufferSync => await OnNewThreadAsync(() => Cache.TryGet(key, buffer)) ? buffer.WrittenSpan.ToArray() : null,
             Api.Output => await Output.TryGetAsync(key, PipeWriter.Create(stream), default) ? stream.ToArray() : null,
             _ => await Get<HybridCache>().GetOrCreateAsync<byte[]?>($"hybrid:{key}", _ => default, RedisOnly, Tags(api)),
         };
@@ -102,9 +102,9 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
         return api switch
         {
             Api.Async => Cache.SetAsync(key, bytes),
-            Api.Sync => Task.Run(() => Cache.Set(key, bytes)),
+            Api.Sync => OnNewThreadAsync(() => Cache.Set(key, bytes)),
             Api.BufferAsync => Cache.SetAsync(key, new ReadOnlySequence<byte>(bytes), new()).AsTask(),
-            Api.BufferSync => Task.Run(() => Cache.Set(key, new ReadOnlySequence<byte>(bytes), new())),
+            Api.BufferSync => OnNewThreadAsync(() => Cache.Set(key, new ReadOnlySequence<byte>(bytes), new())),
             Api.Output => Output.SetAsync(key, bytes, Tags(api), TimeSpan.FromHours(1), default).AsTask(),
             _ => Get<HybridCache>().SetAsync($"hybrid:{key}", bytes, tags: Tags(api)).AsTask(),
         };
@@ -113,7 +113,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
     public Task InvalidateAsync(Api api, string key = Key) => api switch
     {
         Api.Async or Api.BufferAsync => Cache.RemoveAsync(key),
-        Api.Sync or Api.BufferSync => Task.Run(() => Cache.Remove(key)),
+        Api.Sync or Api.BufferSync => OnNewThreadAsync(() => Cache.Remove(key)),
         Api.Hybrid => Get<HybridCache>().RemoveAsync($"hybrid:{key}").AsTask(),
         Api.HybridTag => Get<HybridCache>().RemoveByTagAsync("tag").AsTask(),
         _ => Output.EvictByTagAsync("tag", default).AsTask(),
@@ -133,6 +133,13 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
     public Task WaitForFailedReplayAsync() => Eventually.Is(() => CountLogs("are waiting for Redis") > 0, Patient);
 
     public void Dispose() => host.Dispose();
+
+    /// <summary>Makes a synchronous call on a new thread, where an earlier call's failure can't affect it (see BlockingCalls).</summary>
+    private static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private static Task OnNewThreadAsync(Action call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private static string[]? Tags(Api api) => api == Api.Hybrid ? null : ["tag"];
 }
