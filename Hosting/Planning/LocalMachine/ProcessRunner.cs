@@ -37,7 +37,8 @@ internal static class ProcessRunner
             var output = ReadUntilExitAsync(process, process.StandardOutput);
             var error = ReadUntilExitAsync(process, process.StandardError);
 
-            // The thread pool quickly replaces a thread that blocks on a task. WaitForExit could starve the pool and stall the relays.
+            // Wait on the tasks instead of the process. The thread pool quickly replaces a thread that blocks on a task, whereas
+            // WaitForExit could starve the pool and stall the relays.
             if (!Task.WhenAll(output, error).Wait(timeout))
             {
                 process.Kill(entireProcessTree: true);
