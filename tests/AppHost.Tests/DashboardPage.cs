@@ -58,35 +58,25 @@ public sealed class DashboardPage(IPage page, Uri login)
     /// <param name="isNested">
     /// Whether the command is in the <c>Commands</c> submenu, which is used for resources that have many commands.
     /// </param>
-    public async Task RunCommandAsync(string resource, string command, ILocator effect, bool isNested = false)
-    {
-        for (var attempt = 1; ; attempt++)
+    public Task RunCommandAsync(string resource, string command, ILocator effect, bool isNested = false) =>
+        RetryAsync($"no-effect-{command}", async isRetry =>
         {
-            try
+            await Row(resource).WaitForAsync();
+            if (isRetry && await effect.IsVisibleAsync())
             {
-                await Row(resource).Locator("fluent-button[aria-label='Actions']")
-                    .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
-                if (isNested)
-                {
-                    await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = ClickTimeoutMilliseconds });
-                }
-
-                await MenuItem(command).ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
-                await effect.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
                 return;
             }
-            catch (TimeoutException) when (attempt < MaxClicks)
+
+            await Row(resource).Locator("fluent-button[aria-label='Actions']")
+                .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+            if (isNested)
             {
-                await ScreenshotAsync($"no-effect-{command}-{attempt}");
-                await page.ReloadAsync();
-                await Row(resource).WaitForAsync();
-                if (await effect.IsVisibleAsync())
-                {
-                    return;
-                }
+                await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = ClickTimeoutMilliseconds });
             }
-        }
-    }
+
+            await MenuItem(command).ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+            await effect.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
+        });
 
     private ILocator MenuItem(string name) => page.GetByRole(AriaRole.Menuitem, new PageGetByRoleOptions { Name = name, Exact = true });
 
@@ -96,36 +86,39 @@ public sealed class DashboardPage(IPage page, Uri login)
     private ILocator Spans => page.GetByRole(AriaRole.Region, new PageGetByRoleOptions { Name = "Trace detail" }).GetByRole(AriaRole.Row);
 
     /// <summary>Waits until the selected trace has exactly one span with the specified name and resource.</summary>
+    /// <remarks>The dashboard can miss spans that arrive while it opens a trace, so this method reloads the page and retries.</remarks>
     public async Task ExpectSpanAsync(string name, string resource)
     {
         var span = Spans.Filter(new LocatorFilterOptions { HasText = name })
             .Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
-        await RetryInTraceAsync(() => span.First.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds }));
+        await RetryAsync("no-span", _ => span.First.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds }));
         await Assertions.Expect(span).ToHaveCountAsync(1);
     }
 
     /// <summary>Clicks a span in the selected trace and retries until the expected detail appears.</summary>
     /// <remarks>The trace list remains visible briefly after navigation and contains rows with the same name.</remarks>
-    public Task OpenSpanAsync(string name, ILocator detail) => RetryInTraceAsync(async () =>
+    public Task OpenSpanAsync(string name, ILocator detail) => RetryAsync("no-span-detail", async _ =>
     {
         await Spans.Filter(new LocatorFilterOptions { HasText = name }).First
             .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
         await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
     });
 
-    /// <summary>Reloads the page before each retry, because the dashboard can miss spans that arrive while it opens a trace.</summary>
-    private async Task RetryInTraceAsync(Func<Task> action)
+    /// <summary>Retries an action that times out, after saving a screenshot and reloading the page.</summary>
+    /// <param name="screenshot">The prefix of the screenshot's name.</param>
+    /// <param name="action">The action. Its argument indicates whether the call is a retry.</param>
+    private async Task RetryAsync(string screenshot, Func<bool, Task> action)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                await action();
+                await action(attempt > 1);
                 return;
             }
             catch (TimeoutException) when (attempt < MaxClicks)
             {
-                await ScreenshotAsync($"no-span-{attempt}");
+                await ScreenshotAsync($"{screenshot}-{attempt}");
                 await page.ReloadAsync();
             }
         }
