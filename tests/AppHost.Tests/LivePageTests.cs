@@ -98,6 +98,25 @@ public sealed class LivePageTests(SharedRun run)
         Assert.Equal(expected, counts);
     }
 
+    [Fact]
+    public async Task A_compared_finding_shows_its_cause_and_its_first_evidence_as_text()
+    {
+        var page = await OpenAsync(run.AppHost, run.Browser);
+
+        var explanation = await page.EvaluateAsync<string>(
+            """
+            async () => {
+              const { drawComparison } = await import('./drill-comparison.js');
+              const findings = [{ state: 'stuck', evidence: ['GET /<b> timed out.', 'The health check failed.'] }];
+              const results = [{ resource: 'before', scenario: 'outage', outcome: 'failed', cause: 'c', findings }];
+              const report = { scenarios: [{ name: 'outage' }], results, causes: [{ id: 'c', title: 'The client hangs.' }] };
+              return drawComparison({ original: 'before', changed: 'after' }, report).querySelector('td p:last-child').textContent;
+            }
+            """);
+
+        Assert.Equal("The client hangs. GET /<b> timed out.", explanation);
+    }
+
     /// <summary>Opens the address that the AppHost prints.</summary>
     internal static Task<IPage> OpenAsync(AppHostProcess appHost, Browser browser) => browser.OpenAsync(new Uri(
         appHost.Output.Split('\n').Single(line => line.StartsWith("Live view: ", StringComparison.Ordinal)).Split(' ')[^1]));
