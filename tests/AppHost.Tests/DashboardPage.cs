@@ -61,10 +61,13 @@ public sealed class DashboardPage(IPage page, Uri login)
     public Task RunCommandAsync(string resource, string command, ILocator effect, bool isNested = false) =>
         RetryAsync($"no-effect-{command}", async isRetry =>
         {
-            await Row(resource).WaitForAsync();
-            if (isRetry && await effect.IsVisibleAsync())
+            if (isRetry)
             {
-                return;
+                await Row(resource).WaitForAsync();
+                if (await effect.IsVisibleAsync())
+                {
+                    return;
+                }
             }
 
             await Row(resource).Locator("fluent-button[aria-label='Actions']")
