@@ -18,33 +18,14 @@ internal sealed class SynchronousReads(IDistributedCache cache, TimeProvider clo
     /// <summary>The time without a reply after which reads move to other threads again.</summary>
     private static readonly TimeSpan MaxGap = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Whether this thread's last read failed, which makes it unsafe for the next one. See <see cref="BlockingCalls"/>.</summary>
-    [ThreadStatic]
-    private static bool _hasFailed;
-
     private volatile bool _isBusy;
     private long _replies;
     private long _lastReply;
     private long _sampleStart = clock.GetTimestamp();
 
-    public Task<byte[]?> Start(string key)
-    {
-        if (_hasFailed || !_isBusy || clock.GetElapsedTime(Volatile.Read(ref _lastReply)) > MaxGap)
-        {
-            _hasFailed = false;
-            return BlockingCalls.Factory.StartNew(() => Read(key));
-        }
-
-        try
-        {
-            return Task.FromResult(Read(key));
-        }
-        catch (Exception exception)
-        {
-            _hasFailed = true;
-            return Task.FromException<byte[]?>(exception);
-        }
-    }
+    public Task<byte[]?> Start(string key) => _isBusy && clock.GetElapsedTime(Volatile.Read(ref _lastReply)) <= MaxGap
+        ? BlockingCalls.RunInline(() => Read(key))
+        : BlockingCalls.Factory.StartNew(() => Read(key));
 
     private byte[]? Read(string key)
     {

@@ -75,6 +75,13 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static void Impatient(RedisResilienceOptions options) => options.CacheTimeout = new RedisResilienceOptions().CacheTimeout;
 
+    /// <summary>Makes a synchronous call on a new thread, where an earlier call's failure can't affect it (see BlockingCalls).</summary>
+    public static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    public static Task OnNewThreadAsync(Action call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     public T Get<T>()
         where T : notnull => host.Services.GetRequiredService<T>();
 
@@ -133,13 +140,6 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
     public Task WaitForFailedReplayAsync() => Eventually.Is(() => CountLogs("are waiting for Redis") > 0, Patient);
 
     public void Dispose() => host.Dispose();
-
-    /// <summary>Makes a synchronous call on a new thread, where an earlier call's failure can't affect it (see BlockingCalls).</summary>
-    private static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
-        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    private static Task OnNewThreadAsync(Action call) =>
-        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private static string[]? Tags(Api api) => api == Api.Hybrid ? null : ["tag"];
 }
