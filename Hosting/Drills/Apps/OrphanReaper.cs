@@ -21,16 +21,19 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Family> _families = [];
     private readonly HashSet<(string Id, DateTime Created)> _known = [];
+    private readonly HashSet<string> _spared = [];
     private string? _orchestrator;
 
-    /// <summary>Records the descendants of the apps that are running, and kills those of the apps that aren't.</summary>
+    /// <summary>Records the descendants of the apps' processes, and kills them after their app's process has exited.</summary>
     public async Task UpdateAsync()
     {
-        var running = apps.Where(app => app.IsManaged && !app.Resource!.IsContainer()).SelectMany(app => app.Instances.Values)
-            .Where(snapshot => snapshot.State?.Text == KnownResourceStates.Running).ToArray();
+        // Include the apps that are stopping, because a launcher can start a child just before it exits.
+        var active = apps.Where(app => app.IsManaged && !app.Resource!.IsContainer()).SelectMany(app => app.Instances.Values)
+            .Where(snapshot => snapshot.State?.Text == KnownResourceStates.Running || snapshot.State?.Text == KnownResourceStates.Stopping)
+            .ToArray();
         var children = await OwnerLookup.Children.GetAsync([]).ConfigureAwait(false);
         using var locked = _gate.EnterScope();
-        foreach (var snapshot in running)
+        foreach (var snapshot in active)
         {
             if (ResourceIds.Get(snapshot) is { } root && snapshot.CreationTimeStamp is { } created && _known.Add((root, created)))
             {
@@ -46,7 +49,7 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
             if (clock.Now - family.LastAlive > GraceTime)
             {
                 // If Aspire still misses the exit after the known descendants are gone, unknown ones hold the output open.
-                var isMissed = running.Any(snapshot => ResourceIds.Get(snapshot) == root);
+                var isMissed = active.Any(snapshot => ResourceIds.Get(snapshot) == root);
                 family.Adopt(isMissed && family.Members.Count == 0 ? FindOrphans(children) : [], clock.Start.AddSeconds(family.LastAlive));
                 family.Kill();
                 if (!isMissed)
@@ -61,7 +64,10 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
     public void Forget(string root)
     {
         using var locked = _gate.EnterScope();
-        _families.Remove(root);
+        if (_families.Remove(root, out var family))
+        {
+            _spared.UnionWith(family.Members.Keys);
+        }
     }
 
     /// <summary>Kills an app's process and its known descendants, if they're still running.</summary>
@@ -94,11 +100,12 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
         }
     }
 
-    /// <summary>Returns the processes in the orchestrator's process group whose parents have exited.</summary>
+    /// <summary>Returns the processes in the orchestrator's process group whose parents have exited and whose app is unknown.</summary>
     private IEnumerable<string> FindOrphans(ILookup<string, string> children)
     {
         var group = children[_orchestrator ?? string.Empty].ToHashSet(StringComparer.Ordinal);
-        return children.Where(parent => parent.Key != _orchestrator && !group.Contains(parent.Key)).SelectMany(ids => ids).Intersect(group);
+        return children.Where(parent => parent.Key != _orchestrator && !group.Contains(parent.Key)).SelectMany(ids => ids).Intersect(group)
+            .Except(_families.Values.SelectMany(family => family.Members.Keys)).Except(_spared);
     }
 
     private sealed class Family(string root, DateTime start)

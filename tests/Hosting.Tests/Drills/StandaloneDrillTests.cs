@@ -56,6 +56,25 @@ public sealed class StandaloneDrillTests : IDisposable
         Message.Names(await File.ReadAllTextAsync(FindReport("*.xml")), "<error");
     }
 
+    /// <summary>Simulates a launcher, such as <c>dotnet run</c>, that starts a child as it exits. The lock represents a port.</summary>
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_child_that_starts_while_its_app_is_stopping_is_killed_before_the_restart()
+    {
+        const string worker = """
+            cd "$SHELL_DIRECTORY"
+            exec 9>lock
+            flock -n 9 || exit 1
+            trap 'if mkdir stopped; then sleep 60 & fi; exit' TERM
+            while sleep 0.1 9>&-; do :; done
+            """;
+
+        var output = await RunAsync(2, $"--drill {ShortDrill}", worker, signalAt: "Running outage");
+
+        Message.Names(output, "Running outage", "was canceled");
+        Assert.True(Directory.Exists(Path.Combine(_shell.Path, "stopped")));
+    }
+
     public void Dispose() => _shell.Dispose();
 
     private string FindReport(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(_shell.Path, "reports"), pattern));
