@@ -10,7 +10,7 @@ namespace RedisTopologies.Resilience.Caches;
 /// </remarks>
 internal sealed class BlockingCalls : TaskScheduler
 {
-    /// <summary>The limit on concurrent calls. Further calls wait in the queue, which stops growing once the cache is bypassed.</summary>
+    /// <summary>The maximum number of concurrent calls. Additional calls are queued. A bypassed cache queues no new calls.</summary>
     public const int MaxThreads = 256;
 
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(20);

@@ -107,7 +107,7 @@ public sealed class DashboardPage(IPage page, Uri login)
         await detail.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
     });
 
-    /// <summary>Retries an action that times out, after saving a screenshot and reloading the page.</summary>
+    /// <summary>Runs an action. If it times out, saves a screenshot, reloads the page, and retries.</summary>
     /// <param name="screenshot">The prefix of the screenshot's name.</param>
     /// <param name="action">The action. Its argument indicates whether the call is a retry.</param>
     private async Task RetryAsync(string screenshot, Func<bool, Task> action)

@@ -24,7 +24,7 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
     private readonly HashSet<string> _spared = [];
     private string? _orchestrator;
 
-    /// <summary>Records the descendants of the apps' processes, and kills them after their app's process has exited.</summary>
+    /// <summary>Tracks each app's child processes, and kills any that are still running after the app exits.</summary>
     public async Task UpdateAsync()
     {
         // Include the apps that are stopping, because a launcher can start a child just before it exits.
@@ -100,7 +100,7 @@ internal sealed class OrphanReaper(IReadOnlyList<DrilledApp> apps, DrillClock cl
         }
     }
 
-    /// <summary>Returns the processes in the orchestrator's process group whose parents have exited and whose app is unknown.</summary>
+    /// <summary>Returns the orphaned processes in the orchestrator's process group, except those that belong to a known app.</summary>
     private IEnumerable<string> FindOrphans(ILookup<string, string> children)
     {
         var group = children[_orchestrator ?? string.Empty].ToHashSet(StringComparer.Ordinal);

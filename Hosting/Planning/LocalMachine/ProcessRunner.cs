@@ -37,8 +37,8 @@ internal static class ProcessRunner
             var output = ReadUntilExitAsync(process, process.StandardOutput);
             var error = ReadUntilExitAsync(process, process.StandardError);
 
-            // Wait on the tasks instead of the process. The thread pool quickly replaces a thread that blocks on a task, whereas
-            // WaitForExit could starve the pool and stall the relays.
+            // Use Task.Wait instead of Process.WaitForExit to avoid thread pool starvation.
+            // The thread pool adds threads faster when it detects that a thread is blocked on a task.
             if (!Task.WhenAll(output, error).Wait(timeout))
             {
                 process.Kill(entireProcessTree: true);

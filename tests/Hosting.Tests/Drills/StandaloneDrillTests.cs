@@ -56,7 +56,7 @@ public sealed class StandaloneDrillTests : IDisposable
         Message.Names(await File.ReadAllTextAsync(FindReport("*.xml")), "<error");
     }
 
-    /// <summary>Simulates a launcher, such as <c>dotnet run</c>, that starts a child as it exits. The lock represents a port.</summary>
+    /// <summary>The script starts a child process during shutdown. If the child survives, its file lock makes the restart fail.</summary>
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_child_that_starts_while_its_app_is_stopping_is_killed_before_the_restart()

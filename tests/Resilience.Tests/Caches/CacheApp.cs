@@ -75,7 +75,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static void Impatient(RedisResilienceOptions options) => options.CacheTimeout = new RedisResilienceOptions().CacheTimeout;
 
-    /// <summary>Makes a synchronous call on a new thread, where an earlier call's failure can't affect it (see BlockingCalls).</summary>
+    /// <summary>Runs a synchronous call on a new thread to avoid the StackExchange.Redis race that BlockingCalls describes.</summary>
     public static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
