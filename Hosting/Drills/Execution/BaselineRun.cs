@@ -20,10 +20,15 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         if (options is { Discover: null, IsStandalone: false } && facts.HasSites
             && new CoverageAdvice(judge, facts, options, scenarios) is { WatchesRedis: false, HasOnlyFailures: false })
         {
-            var known = session.Apps.Sum(app => app.Requests.Count);
+            var (known, start) = (session.Apps.Sum(app => app.Requests.Count), session.Recorder.Now);
             facts = await check.RunAsync(discovers: true, cancellationToken).ConfigureAwait(false);
-            await (session.Apps.Sum(app => app.Requests.Count) > known ? RecordAsync(facts, cancellationToken) : Task.CompletedTask)
-                .ConfigureAwait(false);
+
+            // Discovery waits until the apps respond, so an app that starts slowly may have begun its work by now.
+            if (session.Apps.Sum(app => app.Requests.Count) > known
+                || session.Apps.Any(app => HasWork(app.Timeline.GetPeriod(start, session.Recorder.Now).Signals)))
+            {
+                await RecordAsync(facts, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         var advice = new CoverageAdvice(judge, facts, options, scenarios);
@@ -38,13 +43,16 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         return advice.Obstacle;
     }
 
+    private static bool HasWork(IEnumerable<Signal> signals) =>
+        signals.Any(signal => signal.IsWork || signal.Kind == SignalKind.Subscription);
+
     /// <summary>Shows what the requests cover, and records a baseline that replaces any earlier one.</summary>
     private async Task RecordAsync(CoverageFacts facts, CancellationToken cancellationToken)
     {
         DiscardBaseline();
         UpdateApps();
         var idle = session.Apps.Where(app => app.UsesRedis && (facts.HasDiscovered || facts.Requests.Count > 0)
-            && !app.Timeline.Signals.Exists(signal => signal.IsWork || signal.Kind == SignalKind.Subscription)
+            && !HasWork(app.Timeline.Signals)
             && !facts.Requests.SelectMany(request => request.Signals).Any(one => one.App == app.Name));
         progress.ShowCoverage(
             "Coverage:", [.. facts.Describe(), .. Disclose(facts), .. idle.Select(app => $"{app.Name} has been idle so far.")]);

@@ -76,12 +76,14 @@ public sealed class DrillFindingTests
         Message.Names(report.Summary, "doesn't respond", "restart the AppHost");
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("late")]
+    [InlineData("very-late")]
     [Trait("Tier", "Nightly")]
-    public async Task A_subscription_that_starts_during_the_baseline_is_watched()
+    public async Task A_subscription_that_starts_during_or_after_the_baseline_is_watched(string start)
     {
         await using var application = await DrilledApplication.StartAsync(
-            cache => cache.AsProcess().AddOrders("worker", "late", "subscriber", "fixed"));
+            cache => cache.AsProcess().AddOrders("worker", start, "subscriber", "fixed"));
 
         var report = await application.DrillAsync([DrillScenario.Failover], options => options.Baseline = TimeSpan.FromSeconds(12));
 

@@ -52,10 +52,10 @@ if (args.Contains("seeder"))
     return;
 }
 
-if (args.Contains("late"))
+if (args.Contains("late") || args.Contains("very-late"))
 {
-    // This startup task keeps the other work from beginning until the baseline is under way.
-    await RepeatAsync(() => database.PingAsync(), count: 24);
+    // This startup task keeps the other work from beginning until the baseline is under way, or until it has ended.
+    await RepeatAsync(() => database.PingAsync(), count: args.Contains("late") ? 24 : 80);
 }
 
 if (args.Contains("subscriber"))
