@@ -45,9 +45,12 @@ internal static class Obstacles
     public static string? FindForPass(Judge judge, Trial trial)
     {
         var (app, baseline) = (trial.App, trial.Baseline);
+        var affectsRunningApps = !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps);
         return trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
-            : trial.Before.Samples is [.., { IsDown: true }] && !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+            : affectsRunningApps && trial.Before.Samples is [.., { IsDown: true }]
                 ? "It had exited just before the fault. Check its console log."
+            : affectsRunningApps && baseline.GetMissing(GetRun(trial)).Except(baseline.GetMissing(trial.Whole)).Any()
+                ? "After a restart, it hadn't resumed all of its work when the fault began. Run this scenario alone."
             : baseline.Requests.FirstOrDefault(one => one.Value.BadShare > MaxBadShare).Key is { } unreliable
                 ? $"{unreliable} fails too often without a fault to show a recovery."
             : baseline.FailingRequests.Count > 0 && judge.Timeline.Apps.All(one => judge.GetBaseline(one).Requests.Count == 0)
@@ -63,11 +66,14 @@ internal static class Obstacles
         : FindSource(judge, assessment) is { } source ? $"It may depend on {source.Name}, which failed."
         : null;
 
+    /// <summary>Returns the period from the app's last start until the fault.</summary>
+    private static Period GetRun(Trial trial) =>
+        trial.App.GetPeriod(trial.Phase.Start - trial.App.GetAge(trial.Phase.Start), trial.Phase.Start);
+
     /// <summary>Determines whether something that fails hasn't worked since the drill restarted the app.</summary>
     private static bool WasBroken(Assessment assessment)
     {
-        var (trial, start) = (assessment.Trial, assessment.Trial.Phase.Start);
-        var run = trial.App.GetPeriod(start - trial.App.GetAge(start), start);
+        var (trial, run) = (assessment.Trial, GetRun(assessment.Trial));
         return trial.Baseline.GetMissing(run).Select(signal => $"{signal}")
             .Concat(trial.Baseline.Requests.Keys.Where(label => !run.GetRequests(label).Any(result => result.IsSuccess)))
             .Any(assessment.Fails);

@@ -53,6 +53,17 @@ public sealed class VerdictTests
         new SimulatedDrill().Trial(Stops).Control(Stops).Trial(DrillScenario.Failover, Stops).Report
             .AssertResults("api outage Inconclusive", "api failover Inconclusive");
 
+    [Fact]
+    public void An_app_that_first_subscribes_after_the_fault_does_not_pass()
+    {
+        static Behavior Starting(double time) => new() { Subscriptions = time < 2 ? 0 : 2 };
+        static SimulatedDrill Restart() => new SimulatedDrill().Control(_ => new() { Subscriptions = 0 });
+
+        Restart().Trial(Starting).Report.AssertResults("api outage Inconclusive");
+        Restart().Trial(DrillScenario.DownAtStartup, Starting).Report.AssertResults();
+        new SimulatedDrill().Control().Trial(Starting).Report.AssertResults();
+    }
+
     [Theory]
     [InlineData(1, 0.01)]
     [InlineData(4, 1)]
