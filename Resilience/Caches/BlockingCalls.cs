@@ -10,7 +10,7 @@ namespace RedisTopologies.Resilience.Caches;
 /// </remarks>
 internal sealed class BlockingCalls : TaskScheduler
 {
-    /// <summary>The maximum number of concurrent calls. Additional calls are queued. A bypassed cache queues no new calls.</summary>
+    /// <summary>The maximum number of concurrent calls. Additional calls are queued, unless the cache is being bypassed.</summary>
     public const int MaxThreads = 256;
 
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(20);

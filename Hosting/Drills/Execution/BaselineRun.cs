@@ -23,7 +23,7 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
             var (known, start) = (session.Apps.Sum(app => app.Requests.Count), session.Recorder.Now);
             facts = await check.RunAsync(discovers: true, cancellationToken).ConfigureAwait(false);
 
-            // Discovery waits until the apps respond, so an app that starts slowly may have begun its work by now.
+            // Record the baseline again if discovery found new requests, or if a slow app started using Redis during discovery.
             if (session.Apps.Sum(app => app.Requests.Count) > known
                 || session.Apps.Any(app => HasWork(app.Timeline.GetPeriod(start, session.Recorder.Now).Signals)))
             {

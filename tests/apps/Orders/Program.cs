@@ -54,7 +54,7 @@ if (args.Contains("seeder"))
 
 if (args.Contains("late") || args.Contains("very-late"))
 {
-    // This startup task keeps the other work from beginning until the baseline is under way, or until it has ended.
+    // Simulate a slow startup: 6 seconds for 'late', and 20 seconds for 'very-late'.
     await RepeatAsync(() => database.PingAsync(), count: args.Contains("late") ? 24 : 80);
 }
 
