@@ -44,14 +44,15 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         var myself = reports.First(report => report.Endpoint == target).Myself!;
         var oldMaster = reports.First(report => report.Endpoint == target).Nodes.First(node => node.Id == myself.MasterId);
 
-        await nodes.RunAsync(target, CreateFailoverCommand(isForced), cancellationToken).ConfigureAwait(false);
+        await StartFailoverAsync(target, isForced, cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
-        var isAnnounced = false;
+        var (isAnnounced, hasMasterResponded) = (false, false);
         await AdministeredNodes.PollAsync(
             async token =>
             {
                 var seen = await ReadAsync(token).ConfigureAwait(false);
                 var problem = ClusterFailover.GetPendingReason(seen, myself.Id, oldMaster.Id);
+                hasMasterResponded |= seen.Any(report => report.Error is null && report.Myself?.Id == oldMaster.Id);
                 if (!isAnnounced && (problem is null || seen.Any(report => report.Endpoint == target && report.SlotCount > 0)))
                 {
                     // Notify clients as soon as the replica is promoted. The old master can take much longer to synchronize with it.
@@ -76,7 +77,9 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             cancellationToken).ConfigureAwait(false);
         var oldEndpoint = oldMaster.Endpoint ?? reports.FirstOrDefault(report => report.Myself?.Id == oldMaster.Id)?.Endpoint ?? target;
         nodes.Logger.FailedOver(ModeNames.Of(RedisMode.Cluster), oldEndpoint, target);
-        return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced);
+
+        // If the old master is unresponsive, an automatic failover can promote the replica without waiting for the last writes.
+        return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced || !hasMasterResponded);
     }
 
     public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
@@ -145,6 +148,29 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     }
 
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) => ReadAsync(_specification, cancellationToken);
+
+    /// <summary>Sends CLUSTER FAILOVER until the replica accepts it.</summary>
+    /// <remarks>A replica rejects it while it reconnects to its master's cluster bus, and for a while after that master recovers.</remarks>
+    private Task StartFailoverAsync(RedisEndpoint replica, bool isForced, CancellationToken cancellationToken)
+    {
+        var command = CreateFailoverCommand(isForced);
+        nodes.Logger.Step(replica, AdministeredNodes.GetStepName(command));
+        return AdministeredNodes.PollAsync(TrySendAsync, AdministeredNodes.FailoverTimeout, $"failover to {replica}", cancellationToken);
+
+        async Task<string?> TrySendAsync(CancellationToken token)
+        {
+            try
+            {
+                await AdministeredNodes.RunAsync(nodes[replica], command, token).ConfigureAwait(false);
+                return null;
+            }
+            catch (RedisAdministrationException exception) when (exception.InnerException is RedisServerException rejection
+                && rejection.ServerMessage.Contains("FAILOVER FORCE", StringComparison.Ordinal))
+            {
+                return exception.Message;
+            }
+        }
+    }
 
     /// <summary>
     /// Creates the CLUSTER FAILOVER command. A normal failover coordinates with the current master, while a forced failover needs only the

@@ -1,4 +1,5 @@
 using RedisLib.Administration;
+using RedisLib.Connections;
 using RedisLib.Slots;
 using TestServers;
 
@@ -46,6 +47,40 @@ public sealed class ClusterAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
     }
 
+    /// <summary>A node keeps a recovered master marked as failed for twice the node timeout, and rejects a failover meanwhile.</summary>
+    [Fact]
+    public async Task A_failover_waits_until_the_replica_sees_that_its_master_has_recovered()
+    {
+        await using var servers = await ClusterServers.StartAsync(configLines: "cluster-replica-no-failover yes");
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        await using var replica = new NodeConnection(new() { Endpoint = servers.DataNodes[3].Endpoint });
+        var master = await FindMasterAsync(servers, replica);
+
+        master.Pause();
+        await Eventually.Is(async () => !(await replica.ExecuteAsync(RedisCommand.Create("CLUSTER", "INFO"))).AsString()
+            .Contains("cluster_slots_fail:0", StringComparison.Ordinal));
+        master.Resume();
+        var result = await administrator.FailOverAsync(replica.Endpoint, CancellationToken.None);
+
+        Assert.Equal(new FailoverResult(master.Endpoint, replica.Endpoint, MayHaveLostWrites: false), result);
+    }
+
+    [Fact]
+    public async Task A_failover_reports_possible_loss_if_the_master_never_responds()
+    {
+        await using var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 5000");
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        await using var replica = new NodeConnection(new() { Endpoint = servers.DataNodes[3].Endpoint });
+        var master = await FindMasterAsync(servers, replica);
+
+        master.Pause();
+        var result = await administrator.FailOverAsync(replica.Endpoint, CancellationToken.None);
+
+        Assert.Equal(new FailoverResult(master.Endpoint, replica.Endpoint, MayHaveLostWrites: true), result);
+    }
+
     [Fact]
     public async Task Two_formed_clusters_are_not_merged()
     {
@@ -72,5 +107,12 @@ public sealed class ClusterAdministratorTests
 
         var exception = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
         Assert.Contains("cluster-enabled", exception.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<RedisProcess> FindMasterAsync(ClusterServers servers, NodeConnection replica)
+    {
+        await replica.WaitUntilConnectedAsync();
+        var port = (await replica.ExecuteAsync(RedisCommand.Create("ROLE"))).AsArray()[2].AsInt64();
+        return servers.DataNodes.Single(node => node.Endpoint.Port == port);
     }
 }
