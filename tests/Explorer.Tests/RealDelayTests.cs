@@ -26,6 +26,40 @@ public sealed class RealDelayTests
         Assert.Equal("A.B.A", failure.Token);
     }
 
+    /// <summary>HybridCache connects and reads in the background, and a busy machine can delay that read.</summary>
+    [Fact]
+    public async Task The_first_race_waits_for_a_late_command_of_the_setup()
+    {
+        var (delay, hasStartedEarly) = (TimeSpan.Zero, false);
+        async Task ReadLaterAsync(string connectionString)
+        {
+            var multiplexer = await ConnectionMultiplexer.ConnectAsync(connectionString);
+            await Task.Delay(delay);
+            delay = TimeSpan.Zero;
+            await multiplexer.GetDatabase().StringGetAsync("version");
+        }
+
+        async Task ScenarioAsync(ExplorerRun run)
+        {
+            var (a, b) = (await run.OpenAsync(), await run.OpenAsync());
+            _ = Record.ExceptionAsync(() => ReadLaterAsync(run.CreateConnectionString()));
+            await run.RaceAsync(() => IncrementAsync(a), () => IncrementAsync(b));
+        }
+
+        Task IncrementAsync(IDatabase db)
+        {
+            hasStartedEarly |= delay > TimeSpan.Zero;
+            return db.StringIncrementAsync("n");
+        }
+
+        // The first exploration compiles the code. Otherwise, compilation would take longer than the delay.
+        await Explore.PassesAsync(ScenarioAsync, Explore.NoFaults);
+        delay = TimeSpan.FromMilliseconds(40);
+        await Explore.PassesAsync(ScenarioAsync, Explore.NoFaults);
+
+        Assert.False(hasStartedEarly);
+    }
+
     [Fact]
     public Task An_abandoned_retry_is_incomplete() => AssertIncompleteAsync("Actor A didn't finish", ExplorerFaults.DropReply, async run =>
     {

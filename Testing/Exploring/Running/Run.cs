@@ -177,7 +177,8 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
 
     private Race RunRace(Actor[] actors, ISchedule schedule, int maxFaults)
     {
-        _waiter.FinishSetup();
+        // Slow runs with a fixed schedule wait longer. They include the first run, which other runs are compared with, and replays.
+        _waiter.FinishSetup(waitsForUnused: schedule is FixedSchedule && Mode.Pace.Quiet >= Pace.Slow.Quiet);
         context.Server.CompleteRewind();
         _proxy.RegisterProfilers();
         if (Mode.Sharing.HasFlag(Sharing.Connection))

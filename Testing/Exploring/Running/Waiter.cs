@@ -123,7 +123,10 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
     }
 
     /// <summary>Waits for the commands that the setup has started in the background, as the constructor of HybridCache does.</summary>
-    public void FinishSetup()
+    /// <param name="waitsForUnused">
+    /// Whether to wait for the first command of a library that hasn't sent one. A busy machine can delay that command.
+    /// </param>
+    public void FinishSetup(bool waitsForUnused)
     {
         for (var (round, signals) = (0, -1); round < MaxSetupRounds && signals != proxy.Signals; round++)
         {
@@ -133,6 +136,11 @@ internal sealed class Waiter(Proxy proxy, Mode mode, TimeSpan hangTimeout, Cance
             if (proxy.Clients.Exists(client => client.IsLazy))
             {
                 WaitForPool();
+            }
+
+            if (waitsForUnused && proxy.Clients.Exists(client => client is { IsLazy: true, LastCall: null }))
+            {
+                Until(() => signals != proxy.Signals, Pace.Fast.Stall);
             }
         }
     }
