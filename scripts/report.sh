@@ -1,5 +1,5 @@
 # Functions that collect the results of tests, checks and suites into one report. Source this file after prerequisites.sh.
-# The report is the file that TEST_REPORT names. Each line is 'passed COUNT', 'failed NAME' or 'skipped REASON<tab>NAME'.
+# The report is the file that TEST_REPORT names. Each line is 'passed COUNT', 'failed NAME[<tab>MESSAGE]' or 'skipped REASON<tab>NAME'.
 
 has_failed=no
 

@@ -8,20 +8,27 @@ set -uo pipefail
 # The maximum number of failures that the summary lists.
 max_listed_failures=50
 
+# The maximum length of an error message in the summary. A longer message is cut after a word.
+max_message_length=800
+
 # Decodes XML attribute values. Line breaks and tabs become spaces, so that each value stays on one line.
 decode_xml() { sed "s/&quot;/\"/g; s/&apos;/'/g; s/&lt;/</g; s/&gt;/>/g; s/&#x[9AD];/ /g; s/&amp;/\&/g"; }
 
+# list_tests TRX_FILE OUTCOMES: prints the name and the first message of each test with one of the outcomes, separated by a tab.
 # A quotation mark in an attribute value is always escaped, so a test name can't be mistaken for the outcome attribute.
-failed_tests() {
-  [ ! -f "$1" ] || sed -En 's/^ *<UnitTestResult .*testName="([^"]*)".* outcome="(Failed|Error|Timeout|Aborted)".*/\1/p' "$1" | decode_xml | sort
-}
-
-# Prints the reason and the name of each skipped test. The reason is the first message after the result.
-skipped_tests() {
-  [ ! -f "$1" ] || awk '
-    /<UnitTestResult / { name = "" }
-    /<UnitTestResult .* outcome="NotExecuted"/ { name = $0; sub(/.* testName="/, "", name); sub(/".*/, "", name) }
-    name != "" && gsub(/ *<\/?Message>/, "") { print $0 "\t" name; name = "" }' "$1" | decode_xml | sort
+list_tests() {
+  [ ! -f "$1" ] || awk -v outcome=" outcome=\"($2)\"" -v limit=$max_message_length '
+    function flush() {
+      gsub(/[ \t\r]+/, " ", message); gsub(/^ | $/, "", message)
+      if (length(message) > limit) { message = substr(message, 1, limit); sub(/[^ ]*$/, "...", message) }
+      if (name != "") print name (message == "" ? "" : "\t" message)
+      name = message = in_message = ""
+    }
+    /^ *<UnitTestResult / { flush(); if ($0 ~ outcome) { name = $0; sub(/.* testName="/, "", name); sub(/".*/, "", name) } }
+    name != "" && sub(/.*<Message>/, "") { in_message = 1 }
+    in_message { is_last = sub(/<\/Message>.*/, ""); message = message " " $0; if (is_last) flush() }
+    /<\/Results>/ { flush() }
+    END { flush() }' "$1" | decode_xml | sort
 }
 
 # Prints the tests that were running when the test host crashed or was killed, as listed by the blame collector.
@@ -29,7 +36,7 @@ running_tests() { sed -n '/^The tests\{0,1\} running when the crash occurred/,/^
 
 list_failures() {
   local project=$1 exit_code=$2 log=$4 tests problem test
-  tests=$(failed_tests "$3")
+  tests=$(list_tests "$3" 'Failed|Error|Timeout|Aborted')
   [ -z "$tests" ] || printf '%s\n' "$tests"
   [ "$exit_code" -ne 0 ] || return 0
 
@@ -49,7 +56,7 @@ report_tests() {
   local passed
   passed=$(sed -n 's/.*<Counters.* passed="\([0-9]*\)".*/\1/p' "$3" 2>/dev/null)
   printf 'passed %s\n' "${passed:-0}"
-  skipped_tests "$3" | sed 's/^/skipped /'
+  list_tests "$3" NotExecuted | awk -F '\t' '{ print "skipped " $2 "\t" $1 }'
   list_failures "$@" | sed 's/^/failed /'
 }
 
@@ -63,7 +70,7 @@ report_summary() {
   awk -v limit=$max_listed_failures '
     { text = substr($0, length($1) + 2) }
     $1 == "passed" { passed += $2 }
-    $1 == "failed" && ++failed <= limit { failures = failures "  " text "\n" }
+    $1 == "failed" && ++failed <= limit { sub(/\t/, "\n    ", text); failures = failures "  " text "\n" }
     $1 == "skipped" {
       split(text, part, "\t")
       if (!(part[1] in skipped)) reasons[++count] = part[1]

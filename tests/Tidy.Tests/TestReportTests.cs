@@ -25,6 +25,22 @@ public sealed class TestReportTests : IDisposable
             Report(["tests", "A", "1", results, WriteFile("")]));
     }
 
+    [Fact]
+    public void The_summary_shows_the_start_of_each_error_message()
+    {
+        var results = WriteFile($"""
+            <UnitTestResult testId="1" testName="A.Fails" outcome="Failed">
+              <Message>api exited:
+              &lt;reason&gt;</Message>
+            <UnitTestResult testId="2" testName="B.Fails" outcome="Failed">
+              <Message>Too long: {new string('x', 900)}</Message>
+            """);
+
+        Assert.Equal(
+            ["Failed:", "  A.Fails", "    api exited: <reason>", "  B.Fails", "    Too long: ...", "0 passed, 2 failed"],
+            Report(["summary"], string.Join('\n', Report(["tests", "A", "1", results, WriteFile("")])), exitCode: 1));
+    }
+
     [Theory]
     [InlineData("The active test run was aborted. Reason: Test host process crashed", "A: the test host crashed")]
     [InlineData("Data collector 'Blame' message: The specified inactivity time of 10 minutes has elapsed.", "A: the test run hung")]
