@@ -54,7 +54,7 @@ image node extract nodejs true
 if [ ! -e "$directory/root/built" ]; then
   printf 'Building the laptop\n'
   engines=podman,podman-remote,crun,netavark,aardvark-dns,slirp4netns,passt,uidmap,nftables,iptables,docker.io,docker-cli,rootlesskit
-  bootstrap "$directory/root" minbase "$engines,iproute2,libicu76,openssl,ca-certificates,curl,jq,procps,lsof"
+  bootstrap "$directory/root" minbase "$engines,iproute2,libicu76,openssl,ca-certificates,curl,jq,procps,lsof,systemd"
   # laptop.sh puts only one engine's command on the PATH.
   chroot "$directory/root" sh -ec 'useradd --create-home --uid 1500 --shell /bin/bash dev
     echo dev:200000:65536 | tee /etc/subuid >/etc/subgid

@@ -70,8 +70,16 @@ END
     >/home/dev/nuget.config
 }
 
+# Podman sends its events to the journal, as it does in its virtual machine. With an event file, Podman 5.4 can crash while reading it.
+start_journal() {
+  tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+  printf '%s\n' '[Journal]' Storage=volatile ReadKMsg=no Audit= >/etc/systemd/journald.conf
+  install -d -g dev -m 2755 /run/log/journal
+  /usr/lib/systemd/systemd-journald >/run/journal.log 2>&1 &
+}
+
 start_engine() {
-  printf '%s\n' '[containers]' 'default_ulimits = []' '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' \
+  printf '%s\n' '[containers]' 'default_ulimits = []' '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "journald"' \
     '[network]' 'default_rootless_network_cmd = "slirp4netns"' >/etc/containers/containers.conf
   echo 'unqualified-search-registries = []' >/etc/containers/registries.conf
   export CLI=${ENGINE%-local}
@@ -110,6 +118,7 @@ import() {
 enter_file_system
 set_up_network
 set_up_user
+start_journal
 start_engine
 clean_engine
 import redis docker.io/library/redis:8.8
