@@ -52,7 +52,7 @@ public sealed class RealDelayTests
             return db.StringIncrementAsync("n");
         }
 
-        // The first exploration compiles the code. Otherwise, compilation would take longer than the delay.
+        // Warm up first, so that JIT compilation doesn't hide the delay.
         await Explore.PassesAsync(ScenarioAsync, Explore.NoFaults);
         delay = TimeSpan.FromMilliseconds(40);
         await Explore.PassesAsync(ScenarioAsync, Explore.NoFaults);

@@ -150,7 +150,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) => ReadAsync(_specification, cancellationToken);
 
     /// <summary>Sends CLUSTER FAILOVER until the replica accepts it.</summary>
-    /// <remarks>A replica rejects it while it reconnects to its master's cluster bus, and for a while after that master recovers.</remarks>
+    /// <remarks>A replica rejects the command if its master is marked as failed, or if its cluster bus link is down.</remarks>
     private Task StartFailoverAsync(RedisEndpoint replica, bool isForced, CancellationToken cancellationToken)
     {
         var command = CreateFailoverCommand(isForced);

@@ -177,7 +177,7 @@ internal sealed class Run(RunContext context, Func<Func<Task>, Task> start) : ID
 
     private Race RunRace(Actor[] actors, ISchedule schedule, int maxFaults)
     {
-        // Slow runs with a fixed schedule wait longer. They include the first run, which other runs are compared with, and replays.
+        // Wait longer in slow runs with a fixed schedule. These include replays and the first run, which is the baseline for the rest.
         _waiter.FinishSetup(waitsForUnused: schedule is FixedSchedule && Mode.Pace.Quiet >= Pace.Slow.Quiet);
         context.Server.CompleteRewind();
         _proxy.RegisterProfilers();

@@ -47,7 +47,7 @@ public sealed class ClusterAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
     }
 
-    /// <summary>A node keeps a recovered master marked as failed for twice the node timeout, and rejects a failover meanwhile.</summary>
+    /// <summary>A master stays marked as failed for twice the node timeout. Its replica rejects a failover during that time.</summary>
     [Fact]
     public async Task A_failover_waits_until_the_replica_sees_that_its_master_has_recovered()
     {
