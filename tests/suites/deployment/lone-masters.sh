@@ -39,7 +39,7 @@ interrupt_assignment() {
   cp /usr/bin/redis-cli "$world/shared/redis-cli"
   cat >"$world/failing-cli" <<'END'
 #!/bin/sh
-case "$*" in '-h cluster-3 '*addslotsrange*) mkdir /var/tmp/interrupted 2>/dev/null && exit 1 ;; esac
+case "$*" in *'-h cluster-3 '*addslotsrange*) mkdir /var/tmp/interrupted 2>/dev/null && exit 1 ;; esac
 exec /var/tmp/redis-cli "$@"
 END
   chmod +x "$world/failing-cli"
