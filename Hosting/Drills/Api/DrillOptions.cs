@@ -60,7 +60,8 @@ public sealed class DrillOptions
 
     /// <summary>
     /// Gets or sets a value indicating whether the drill looks for GET requests that reach Redis, in the apps' links and OpenAPI documents.
-    /// With the default, <see langword="null"/>, it does so if it has nothing to watch, or if <c>--drill</c> is given no traffic.
+    /// With the default, <see langword="null"/>, it does so if it has nothing to watch. If you give it no traffic, it also does so with
+    /// <c>--drill</c>, or if the apps only hold subscriptions.
     /// </summary>
     public bool? Discover { get; set; }
 
@@ -95,7 +96,9 @@ public sealed class DrillOptions
 
     internal DrillComparison? Comparison { get; set; }
 
-    internal bool DiscoversFirst => Discover ?? (IsStandalone && Requests.Count == 0 && Traffic is null);
+    internal bool DiscoversFirst => Discover ?? (IsStandalone && !HasTraffic);
+
+    internal bool HasTraffic => Requests.Count > 0 || Traffic is not null;
 
     internal bool HasBudget => MaxErrors is not null || MaxLatency is not null || Budgets.Count > 0;
 

@@ -12,13 +12,17 @@ internal sealed class Baseline
     /// <summary>The number of equal parts of a run. Something recurs if it happens in each of them.</summary>
     private const int Parts = 3;
 
-    /// <summary>The gap up to which work is frequent enough to wait for it after a restart, in seconds.</summary>
+    /// <summary>The gap up to which regular work counts as missing even if other work occurs, in seconds.</summary>
     private const double MaxFrequentGap = 4;
+
+    /// <summary>The signals that occurred before the baseline, but not in it.</summary>
+    private readonly Signal[] _startupSignals;
 
     /// <summary>Initializes a new instance from the baseline phase, followed by any control runs.</summary>
     public Baseline(AppTimeline app, IReadOnlyList<Period> runs)
     {
         Runs = [runs[0], .. runs.Skip(1).Where(run => !run.Samples[^1].IsDown)];
+        _startupSignals = [.. app.GetPeriod(0, First.Start).Signals.Except(First.Signals)];
         Signal[] recurring = [.. First.Signals.Where(Recurs)];
 
         // The signal for all keys is needed only if the keys vary too much for any one pattern to recur.
@@ -77,11 +81,13 @@ internal sealed class Baseline
 
     public bool WatchesRedis => Watched.Any();
 
+    /// <summary>Gets a value indicating whether a command or a message is watched, and not only subscriptions.</summary>
+    public bool WatchesWork => Work.Keys.Any(signal => signal.IsWork);
+
     public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
 
     /// <summary>Returns the series of a watched signal in a period, including any signals that have taken its place.</summary>
-    public Series GetSeries(Signal signal, Period period) =>
-        period.GetSeries(GetSubstitutes(signal, period).Append(signal).Union(GetVariants(signal, period)));
+    public Series GetSeries(Signal signal, Period period) => period.GetSeries(GetEquivalents(signal, period));
 
     /// <summary>
     /// Returns the new signals that do the work of one that has ended. A restarted app can use keys with a new ID, and a client can choose
@@ -94,10 +100,17 @@ internal sealed class Baseline
                 && (other.Command == signal.Command || (other.Kind == SignalKind.Write && other.Pattern == signal.Pattern))
                 && other.IsDeletion == signal.IsDeletion && !First.Has(other));
 
-    /// <summary>Returns the subscriptions and the frequent work that don't occur in a period.</summary>
-    public IEnumerable<Signal> GetMissing(Period period) => Watched.Where(signal =>
-        Work.GetValueOrDefault(signal) is null or { IsRegular: true, Gap: <= MaxFrequentGap } 
-        && GetSeries(signal, period).Sightings.Length == 0);
+    /// <summary>
+    /// Returns the subscriptions and the frequent, regular work that are absent from a period. If all work is absent, all of it is
+    /// returned. A command that the app sends only at startup doesn't count as work.
+    /// </summary>
+    public IEnumerable<Signal> GetMissing(Period period)
+    {
+        bool IsAbsent(Signal signal) => period.GetSeries(GetEquivalents(signal, period).Except(_startupSignals)).Sightings.Length == 0;
+        Signal[] absent = [.. Watched.Where(IsAbsent)];
+        var isIdle = !Watched.Except(absent).Any(signal => signal.IsWork);
+        return absent.Where(signal => isIdle || Work.GetValueOrDefault(signal) is null or { IsRegular: true, Gap: <= MaxFrequentGap });
+    }
 
     private static int CountParts(IEnumerable<double> times, Period run) =>
         times.Select(time => Math.Min((int)((time - run.Start) * Parts / run.Duration), Parts - 1)).Distinct().Count();
@@ -111,6 +124,9 @@ internal sealed class Baseline
     /// <summary>Determines whether sightings are too far apart to appear in each part, but may continue at the same pace.</summary>
     private static bool IsPeriodic(Series series) => series.LongestGap >= (series.Duration / (Parts + 1)) - (AppSample.Interval / 2)
         && Math.Max(series.Sightings[0] - series.Start, series.IdleTime) <= series.LongestGap + AppSample.Interval;
+
+    private IEnumerable<Signal> GetEquivalents(Signal signal, Period period) =>
+        GetSubstitutes(signal, period).Append(signal).Union(GetVariants(signal, period));
 
     /// <summary>Returns the signals that are counted with another one, because a random ID sometimes looks like a word.</summary>
     private IEnumerable<Signal> GetVariants(Signal signal, Period period) => period.Signals.Where(other =>

@@ -58,7 +58,9 @@ internal sealed class AppStartup(DrillSession session, Judge judge)
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await StartAsync(cancellationToken).ConfigureAwait(false);
-        await WaitAsync(app => app.HasEnded || IsWorking(app, GetRun(app)), WorkTimeout, cancellationToken).ConfigureAwait(false);
+        var longestGap = judge.Timeline.Apps.SelectMany(app => judge.GetBaseline(app).Work.Values).Max(work => (double?)work.Gap) ?? 0;
+        await WaitAsync(app => app.HasEnded || IsWorking(app, GetRun(app)), WorkTimeout + longestGap, cancellationToken)
+            .ConfigureAwait(false);
         await WarmUpAsync(cancellationToken).ConfigureAwait(false);
 
         // Aspire's proxy sometimes stops forwarding to a restarted resource until the AppHost restarts.

@@ -18,14 +18,15 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         var facts = await check.RunAsync(options.DiscoversFirst, cancellationToken).ConfigureAwait(false);
         await RecordAsync(facts, cancellationToken).ConfigureAwait(false);
         if (options is { Discover: null, IsStandalone: false } && facts.HasSites
-            && new CoverageAdvice(judge, facts, options, scenarios) is { WatchesRedis: false, HasOnlyFailures: false })
+            && new CoverageAdvice(judge, facts, options, scenarios).NeedsDiscovery)
         {
             var (known, start) = (session.Apps.Sum(app => app.Requests.Count), session.Recorder.Now);
             facts = await check.RunAsync(discovers: true, cancellationToken).ConfigureAwait(false);
 
             // Record the baseline again if discovery found new requests, or if a slow app started using Redis during discovery.
             if (session.Apps.Sum(app => app.Requests.Count) > known
-                || session.Apps.Any(app => HasWork(app.Timeline.GetPeriod(start, session.Recorder.Now).Signals)))
+                || judge.Timeline.Apps.Any(app =>
+                    HasWork(app.GetPeriod(start, session.Recorder.Now).Signals.Except(judge.GetBaseline(app).Watched))))
             {
                 await RecordAsync(facts, cancellationToken).ConfigureAwait(false);
             }

@@ -8,20 +8,16 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 {
     private const int MaxPatterns = 6;
 
-    public bool WatchesRedis => Apps.Any(app => judge.GetBaseline(app).WatchesRedis);
-
-    /// <summary>Gets a value indicating whether the drill has requests, and all of them fail or need a login.</summary>
-    public bool HasOnlyFailures => Apps.Any(app => app.Requests.Count > 0) && !Apps.Any(app => judge.GetBaseline(app).Requests.Keys
-        .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
+    /// <summary>Gets a value indicating whether the baseline has so little to watch that the drill should look for requests.</summary>
+    public bool NeedsDiscovery => !HasOnlyFailures && (!WatchesRedis || (!WatchesWork && !options.HasTraffic));
 
     /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
     public string? Obstacle => BrokenJourneys.FirstOrDefault() is { } broken ? $"a journey fails without a fault: {broken}"
         : !WatchesRedis ? "there was nothing to watch"
         : options.HasBudget && Apps.All(app => app.Requests.Count == 0) ? "it has a budget, but no request to measure"
-        : !options.IsStandalone ? null
-        : HasOnlyFailures ? "none of its requests succeeds"
+        : options.IsStandalone && HasOnlyFailures ? "none of its requests succeeds"
         : IsHidden ? "the apps only hold subscriptions, and no request reaches Redis regularly"
-        : WriteScenarios.Length == scenarios.Count
+        : options.IsStandalone && WriteScenarios.Length == scenarios.Count
             && Apps.All(app => Obstacles.FindGap(judge, app, ScenarioTraits.AffectsOnlyWrites, options) is not null)
             ? "its scenarios affect only writes, and no app writes regularly"
         : null;
@@ -38,6 +34,14 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     private IReadOnlyList<AppTimeline> Apps => judge.Timeline.Apps;
 
+    private bool WatchesRedis => Apps.Any(app => judge.GetBaseline(app).WatchesRedis);
+
+    private bool WatchesWork => Apps.Any(app => judge.GetBaseline(app).WatchesWork);
+
+    /// <summary>Gets a value indicating whether the drill has requests, and all of them fail or need a login.</summary>
+    private bool HasOnlyFailures => Apps.Any(app => app.Requests.Count > 0) && !Apps.Any(app => judge.GetBaseline(app).Requests.Keys
+        .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
+
     private DrillScenario[] WriteScenarios => [.. scenarios.Where(one => one.AffectsOnlyWrites)];
 
     /// <summary>Gets the sign-ins and expectations that fail in the baseline. A pass without them would mislead their author.</summary>
@@ -52,8 +56,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         select $"{label} {result.Status}";
 
     /// <summary>Gets a value indicating whether a login or a memory tier hides all use of Redis except for a backplane.</summary>
-    private bool IsHidden => options.Discover != false && Apps.All(app => !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsWork))
-        && (facts.Has(ReachKind.NeedsLogin) || Apps.Any(HasHidingCache));
+    private bool IsHidden => options.Discover != false && !WatchesWork && (facts.Has(ReachKind.NeedsLogin) || Apps.Any(HasHidingCache));
 
     /// <summary>Returns sentences that describe the gaps, followed by the steps that close them.</summary>
     public IEnumerable<string> Describe()
@@ -123,7 +126,8 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
         if (IsHidden && WatchesRedis && Obstacle is not null)
         {
-            yield return "To drill only the subscriptions, add --discover false.";
+            yield return "To drill only the subscriptions, "
+                + (options.IsStandalone ? "add --discover false." : "set DrillOptions.Discover to false in WithDrill or DrillAsync.");
         }
 
         if (Apps.Any(app => app.UsesRedis && !facts.Requests.Any(one => one.App == app.Name) && !judge.GetBaseline(app).WatchesRedis))
@@ -134,7 +138,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     /// <summary>Determines whether an app has a memory tier that keeps requests from reaching Redis.</summary>
     private bool HasHidingCache(AppTimeline app) => !options.DisableLocalCache && facts.LocalCaches.GetValueOrDefault(app.Name) is not null
-        && (!judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsWork) || GetCacheKeys(app).Any());
+        && (!judge.GetBaseline(app).WatchesWork || GetCacheKeys(app).Any());
 
     private string? GetCacheStep()
     {

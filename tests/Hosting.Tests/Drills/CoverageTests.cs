@@ -1,4 +1,5 @@
 using RedisTopologies;
+using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -81,6 +82,21 @@ public sealed class CoverageTests
     }
 
     [Theory]
+    [InlineData("config", true)]
+    [InlineData("another-id:*", false)]
+    public void A_startup_command_does_not_show_that_work_has_resumed(string pattern, bool isMissing)
+    {
+        static Behavior Set(string key) => new() { Writes = 0, Reads = 0, Other = (Behavior.Write with { Pattern = key }, 1) };
+        var drill = new SimulatedDrill(time => Set(time < 1 ? "config" : "order:*"))
+            .Control(time => time < 1 ? Set(pattern) : Reader with { Reads = 0 });
+        var (app, restart) = (drill.Judge.Timeline.Apps[0], drill.Judge.Timeline.Phases[^1].Start);
+
+        var baseline = new Baseline(app, [app.GetPeriod(2, 12)]);
+
+        Assert.Equal(isMissing, baseline.GetMissing(app.GetPeriod(restart, restart + 20)).Contains(Behavior.Write));
+    }
+
+    [Theory]
     [InlineData("/login", true)]
     [InlineData("/notes", false)]
     public void A_missing_secret_is_never_a_plain_pass(string path, bool isError)
@@ -126,6 +142,17 @@ public sealed class CoverageTests
         Message.Names(Advise(new() { Status = "302" }, login, DrillScenario.Outage), "none of its requests", "signs in");
         Message.Names(Advise(new() { Status = RequestResult.Stale }, cached, DrillScenario.Outage), "a journey fails", "Invalidate");
         Assert.DoesNotContain("--delete-keys", Advise(Reader, cached with { IsCopy = false }, DrillScenario.FullMemory));
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(false, false)]
+    public void Subscriptions_behind_a_login_are_drilled_only_if_discovery_is_disabled(bool? discover, bool stops)
+    {
+        var drill = new SimulatedDrill(_ => Reader with { Reads = 0 }) { Options = { Discover = discover } };
+        var login = new CoverageFacts { Requests = [new("api", "GET /account", ReachKind.NeedsLogin)] };
+
+        Assert.Equal(stops, new CoverageAdvice(drill.Judge, login, drill.Options, [DrillScenario.Outage]).Obstacle is not null);
     }
 
     [Theory]

@@ -31,6 +31,18 @@ public sealed class DrillDiscoveryTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    public async Task An_app_behind_a_login_does_not_pass_on_its_subscription_alone()
+    {
+        await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api", "backplane"));
+
+        var report = await application.DrillAsync([DrillScenario.Failover]);
+
+        Assert.Equal(DrillOutcome.Inconclusive, report.Outcome);
+        Message.Names($"{report}", "only hold subscriptions", "needs a login: GET /", "DrillOptions.Discover");
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
     public async Task Following_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder

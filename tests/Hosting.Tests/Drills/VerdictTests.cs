@@ -49,6 +49,16 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public void An_app_whose_infrequent_work_starts_only_after_the_fault_does_not_pass()
+    {
+        var idle = new Behavior { Writes = 0, Reads = 0 };
+        Behavior Work(double time) => time > 0 && time % 5 == 2 ? idle with { Writes = 1 } : idle;
+
+        new SimulatedDrill(Work).Control(_ => idle).Trial(Work).Report.AssertResults("api outage Inconclusive");
+        new SimulatedDrill(Work).Control().Trial(Work).Report.AssertResults();
+    }
+
+    [Fact]
     public void Damage_that_outlasts_a_restart_neither_passes_nor_fails_the_next_scenario() =>
         new SimulatedDrill().Trial(Stops).Control(Stops).Trial(DrillScenario.Failover, Stops).Report
             .AssertResults("api outage Inconclusive", "api failover Inconclusive");

@@ -65,6 +65,13 @@ if (args.Contains("subscriber"))
     _ = RepeatAsync(() => redis.GetSubscriber().PublishAsync(channel, "secret-value"));
 }
 
+if (args.Contains("backplane"))
+{
+    // Until a user signs in, the app only holds a subscription.
+    await redis.GetSubscriber().SubscribeAsync(RedisChannel.Literal($"{name}:backplane"), (_, _) => { });
+    app.MapGet("/", () => Results.Redirect("/login"));
+}
+
 if (args.Contains("consumer"))
 {
     var (stream, hasGroup) = ($"{name}:stream", false);
