@@ -70,10 +70,16 @@ check_sizes() {
     >$transfer_timeout_file
 }
 
-# Prints NAME CHECKSUM NODE for each function library of a node.
+# Prints NAME CHECKSUM NODE for each function library of a node. Fails if a reply is missing, because that could hide a conflict.
 list_libraries() {
-  for library in $(query "$1" function list | awk 'key == "library_name" { print } { key = $0 }'); do
-    echo "$library $(query "$1" function list libraryname "$library" withcode | sed '1,/^library_code$/d' | cksum | tr ' ' -) $1"
+  usage=$(query "$1" info memory)
+  expected=$(echo "$usage" | field number_of_libraries)
+  libraries=$(query "$1" function list | awk 'key == "library_name" { printf "%s ", $0 } { key = $0 }')
+  [ -n "$usage" ] && [ "$(count "$libraries")" -ge "${expected:-0}" ] || return
+  for library in $libraries; do
+    code=$(query "$1" function list libraryname "$library" withcode | sed '1,/^library_code$/d')
+    [ -n "$code" ] || return
+    echo "$library $(printf %s "$code" | cksum | tr ' ' -) $1"
   done
 }
 
@@ -82,7 +88,9 @@ copy_functions() {
   for recipient in $(recipients); do
     holders=$(echo "$moves" | awk -v to="$recipient" '$3 == to { print $2 }')
     [ -z "$(first_slots "$recipient" 1)" ] || holders="$holders $recipient"
-    for holder in $holders; do list_libraries "$holder"; done | awk '
+    listed=$(for holder in $holders; do list_libraries "$holder" || exit; done) ||
+      because 'waiting for the masters to list their function libraries' || return
+    echo "$listed" | awk '
       $1 in code && code[$1] != $2 {
         print "the function library " $1 " has different code on " holder[$1] " and " $3 ". Load the same version on both."
         exit 1

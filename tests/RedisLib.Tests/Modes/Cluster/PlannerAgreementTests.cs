@@ -80,6 +80,35 @@ public sealed class PlannerAgreementTests
             $"{fits}", await RunAsync("cluster-safeguards.sh", $"has_room {bytes} {largest} max && echo True || echo False", info));
     }
 
+    /// <summary>The source has version 1 of a library. One query gets no reply, as after a timeout.</summary>
+    [Theory]
+    [InlineData(1, "none", "copied")]
+    [InlineData(2, "none", "different code")]
+    [InlineData(2, "target info memory", "waiting")]
+    [InlineData(2, "target function list", "waiting")]
+    [InlineData(1, "target function list libraryname mine withcode", "waiting")]
+    public async Task The_script_copies_functions_only_after_comparing_them(int targetVersion, string unanswered, string expected)
+    {
+        var script = $$"""
+            because() { echo "$*" && return 1; }; count() { echo "$1" | wc -w; }; field() { sed -n "s/^$1://p"; }
+            first_slots() { echo 0 0; }; copy_libraries() { echo copied; }
+            query() {
+              case $* in
+                '{{unanswered}}') ;;
+                *memory) echo number_of_libraries:1 ;;
+                *list) printf 'library_name\nmine\n' ;;
+                source*) printf 'mine\nlibrary_code\n1\n' ;;
+                *) printf 'mine\nlibrary_code\n{{targetVersion}}\n' ;;
+              esac
+            }
+            moves='1 source target'; copy_functions || true
+            """;
+
+        var output = await RunAsync("cluster-safeguards.sh", script, input: string.Empty);
+
+        Assert.Matches($"^[^\n]*{expected}[^\n]*$", output);
+    }
+
     private static async Task<string> RunAsync(string script, string command, string input) => (await Tool.RunAsync(
         "sh", ["-c", $". ./{script}; {command}"], Path.Combine(AppContext.BaseDirectory, "Scripts"), input + "\n")).Trim();
 
