@@ -69,7 +69,9 @@ knows_priority() { ask sentinel-sentinel-1 -p 26379 sentinel replicas mymaster |
 is_master() { [ "$(master)" = "$1" ]; }
 
 check_master_replica() { expect "$1" $((${#servers[@]} - 1)) "$(ask "$(master)" info replication | grep -c state=online)"; }
-check_raft() { expect "$1" "raft_num_nodes:${#servers[@]}" "$(ask "$(master)" raft.info | grep -o 'raft_num_nodes:[0-9]*')"; }
+# A busy machine can cause an election, during which there is no leader to query.
+check_raft() { eventually "$1: a leader with ${#servers[@]} members" has_all_members; }
+has_all_members() { ask "$(master)" raft.info | grep -w "raft_num_nodes:${#servers[@]}"; }
 check_sentinel() {
   local machine count=$((${#machines[@]} - ${#servers[@]}))
   for machine in "${machines[@]:${#servers[@]}}"; do

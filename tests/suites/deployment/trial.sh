@@ -59,6 +59,21 @@ restart_all 'rolling restart' 2000000
 go_on 'rolling restart' 2200000
 check_writes 'rolling restart'
 
+# On Kubernetes, the sentinels and the servers are updated at the same time, so a sentinel can be stopped during its own failover.
+if [ "$topology" = sentinel ]; then
+  leader=$topology-sentinel-1 demoted=$(master)
+  starts_failover() { ask "$leader" -p 26379 sentinel failover mymaster | grep -x OK; }
+  knows_new_master() { ask "$topology-sentinel-2" -p 26379 sentinel get-master-addr-by-name mymaster | head -n 1 | grep -vx "$demoted"; }
+  is_demoted() { [ "$(ask "$demoted" role | head -n 1)" = slave ]; }
+  eventually 'the start of a failover' starts_failover
+  end_machine "$leader" TERM
+  eventually 'the completion of the failover' knows_new_master
+  start "$leader"
+  eventually "the demotion of $demoted" is_demoted
+  await 'sentinel stopped in failover' "${machines[@]}"
+  check_writes 'sentinel stopped in failover'
+fi
+
 # Change the password with a rolling restart. The client keeps using the old password until the restart is complete.
 REDIS_PASSWORD=changed
 restart_all 'new password' 2500000
