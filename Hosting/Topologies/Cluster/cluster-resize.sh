@@ -68,7 +68,8 @@ rebalance() {
   fi
   rm -f $resharding_marker $migration_failures_file $transfer_timeout_file
   restore_setting maxmemory-policy
-  # A library may have been loaded while the slots moved.
+  # A library may have been loaded while the slots moved. No later step repeats this copy, so retry it here.
+  for _ in 1 2 3 4; do copy_functions >/dev/null && return; sleep 1; done
   copy_functions
 }
 

@@ -70,12 +70,16 @@ check_sizes() {
     >$transfer_timeout_file
 }
 
+# Prints the number of function libraries of a node. Fails if the node replies with an error or not at all.
+count_libraries() {
+  query "$1" info memory | awk -F : '{ info[$1] = $2 } END { print info["number_of_libraries"] + 0; exit !("used_memory" in info) }'
+}
+
 # Prints NAME CHECKSUM NODE for each function library of a node. Fails if a reply is missing, because that could hide a conflict.
 list_libraries() {
-  usage=$(query "$1" info memory)
-  expected=$(echo "$usage" | field number_of_libraries)
+  expected=$(count_libraries "$1") || return
   libraries=$(query "$1" function list | awk 'key == "library_name" { printf "%s ", $0 } { key = $0 }')
-  [ -n "$usage" ] && [ "$(count "$libraries")" -ge "${expected:-0}" ] || return
+  [ "$(count "$libraries")" -ge "$expected" ] || return
   for library in $libraries; do
     code=$(query "$1" function list libraryname "$library" withcode | sed '1,/^library_code$/d')
     [ -n "$code" ] || return
@@ -87,7 +91,9 @@ list_libraries() {
 copy_functions() {
   for recipient in $(recipients); do
     holders=$(echo "$moves" | awk -v to="$recipient" '$3 == to { print $2 }')
-    [ -z "$(first_slots "$recipient" 1)" ] || holders="$holders $recipient"
+    own_line=$(query "$recipient" cluster nodes | grep myself) || because "waiting for $recipient to respond" || return
+    # The slots follow the eighth field.
+    [ "$(count "$own_line")" -le 8 ] || holders="$holders $recipient"
     listed=$(for holder in $holders; do list_libraries "$holder" || exit; done) ||
       because 'waiting for the masters to list their function libraries' || return
     echo "$listed" | awk '
@@ -103,9 +109,8 @@ copy_functions() {
   done
 }
 copy_libraries() {
-  usage=$(query "$1" info memory)
-  [ -n "$usage" ] || return
-  echo "$usage" | grep -q '^number_of_libraries:[1-9]' || return 0
+  expected=$(count_libraries "$1") || return
+  [ "$expected" != 0 ] || return 0
   cli -h "$(host_of "$1")" -p "$port" -D '' function dump >/tmp/functions &&
     [ "$(query "$2" -X payload function restore payload replace </tmp/functions)" = OK ]
 }

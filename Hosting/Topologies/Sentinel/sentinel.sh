@@ -96,7 +96,7 @@ find_master() {
 # Rejects new failover requests, and finishes the current failover. Otherwise, this sentinel could promote a replica and exit before the
 # others learn of it. The next failover would then discard the writes that the replica has accepted.
 transfer_role() {
-  query_self acl setuser default '-sentinel|failover' >/dev/null
+  until [ -n "$(query_self acl setuser default '-sentinel|failover')" ]; do sleep 0.1; done
   until reply=$(query_self sentinel master "$service") && [ -n "$reply" ] && ! echo "$reply" | grep -q failover_in_progress; do
     sleep 0.1
   done

@@ -84,6 +84,7 @@ public sealed class PlannerAgreementTests
     [Theory]
     [InlineData(1, "none", "copied")]
     [InlineData(2, "none", "different code")]
+    [InlineData(2, "target cluster nodes", "waiting")]
     [InlineData(2, "target info memory", "waiting")]
     [InlineData(2, "target function list", "waiting")]
     [InlineData(1, "target function list libraryname mine withcode", "waiting")]
@@ -91,11 +92,12 @@ public sealed class PlannerAgreementTests
     {
         var script = $$"""
             because() { echo "$*" && return 1; }; count() { echo "$1" | wc -w; }; field() { sed -n "s/^$1://p"; }
-            first_slots() { echo 0 0; }; copy_libraries() { echo copied; }
+            copy_libraries() { echo copied; }
             query() {
               case $* in
                 '{{unanswered}}') ;;
-                *memory) echo number_of_libraries:1 ;;
+                *nodes) echo id address myself,master - 0 0 1 connected 0-99 ;;
+                *memory) printf 'used_memory:1\nnumber_of_libraries:1\n' ;;
                 *list) printf 'library_name\nmine\n' ;;
                 source*) printf 'mine\nlibrary_code\n1\n' ;;
                 *) printf 'mine\nlibrary_code\n{{targetVersion}}\n' ;;

@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: da5eb054
+      redis-topologies.script: cd16173d
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: e4996143
+      redis-topologies.script: "69e66072"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
