@@ -12,10 +12,10 @@ internal sealed class Baseline
     /// <summary>The number of equal parts of a run. Something recurs if it happens in each of them.</summary>
     private const int Parts = 3;
 
-    /// <summary>The gap up to which regular work counts as missing even if other work occurs, in seconds.</summary>
+    /// <summary>The longest interval, in seconds, at which regular work is considered frequent. See <see cref="GetMissing"/>.</summary>
     private const double MaxFrequentGap = 4;
 
-    /// <summary>The signals that occurred before the baseline, but not in it.</summary>
+    /// <summary>The signals that the app produced only before the baseline, such as its startup commands.</summary>
     private readonly Signal[] _startupSignals;
 
     /// <summary>Initializes a new instance from the baseline phase, followed by any control runs.</summary>
@@ -81,7 +81,7 @@ internal sealed class Baseline
 
     public bool WatchesRedis => Watched.Any();
 
-    /// <summary>Gets a value indicating whether a command or a message is watched, and not only subscriptions.</summary>
+    /// <summary>Gets a value indicating whether any command or message is watched. Subscriptions don't count.</summary>
     public bool WatchesWork => Work.Keys.Any(signal => signal.IsWork);
 
     public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
@@ -101,8 +101,8 @@ internal sealed class Baseline
                 && other.IsDeletion == signal.IsDeletion && !First.Has(other));
 
     /// <summary>
-    /// Returns the subscriptions and the frequent, regular work that are absent from a period. If all work is absent, all of it is
-    /// returned. A command that the app sends only at startup doesn't count as work.
+    /// Returns the watched signals that don't occur in a period. Infrequent or irregular work is included only if the app did none of its
+    /// watched work. Startup commands are ignored.
     /// </summary>
     public IEnumerable<Signal> GetMissing(Period period)
     {

@@ -8,7 +8,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 {
     private const int MaxPatterns = 6;
 
-    /// <summary>Gets a value indicating whether the baseline has so little to watch that the drill should look for requests.</summary>
+    /// <summary>Gets a value indicating whether the drill should look for requests because the baseline has no recurring work.</summary>
     public bool NeedsDiscovery => !HasOnlyFailures && (!WatchesRedis || (!WatchesWork && !options.HasTraffic));
 
     /// <summary>Gets the reason that the drill can't reach a verdict, as a clause, or null if it can.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     private bool WatchesWork => Apps.Any(app => judge.GetBaseline(app).WatchesWork);
 
-    /// <summary>Gets a value indicating whether the drill has requests, and all of them fail or need a login.</summary>
+    /// <summary>Gets a value indicating whether every request fails or needs a login. It's false if there are no requests.</summary>
     private bool HasOnlyFailures => Apps.Any(app => app.Requests.Count > 0) && !Apps.Any(app => judge.GetBaseline(app).Requests.Keys
         .Except(facts.Requests.Where(one => one.App == app.Name && one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any());
 

@@ -67,7 +67,7 @@ if (args.Contains("subscriber"))
 
 if (args.Contains("backplane"))
 {
-    // Until a user signs in, the app only holds a subscription.
+    // Simulate an app that requires a login. Without a signed-in user, its only use of Redis is this subscription.
     await redis.GetSubscriber().SubscribeAsync(RedisChannel.Literal($"{name}:backplane"), (_, _) => { });
     app.MapGet("/", () => Results.Redirect("/login"));
 }

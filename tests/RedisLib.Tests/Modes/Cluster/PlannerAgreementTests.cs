@@ -80,7 +80,7 @@ public sealed class PlannerAgreementTests
             $"{fits}", await RunAsync("cluster-safeguards.sh", $"has_room {bytes} {largest} max && echo True || echo False", info));
     }
 
-    /// <summary>The source has version 1 of a library. One query gets no reply, as after a timeout.</summary>
+    /// <summary>The source node has version 1 of a function library. The specified query times out.</summary>
     [Theory]
     [InlineData(1, "none", "copied")]
     [InlineData(2, "none", "different code")]
