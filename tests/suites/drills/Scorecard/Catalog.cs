@@ -120,7 +120,7 @@ internal static class Catalog
         yield return app;
         if (app.Name is "stack-exchange" or "output-cache" or "distributed-cache")
         {
-            yield return With("breaker");
+            yield return With("breaker") with { Unreliable = app.Name is "output-cache" ? [DemotedPrimary] : [] };
         }
 
         if (app.IsCompared)
