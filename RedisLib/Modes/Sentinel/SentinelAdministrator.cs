@@ -83,6 +83,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 {
                     var reports = await ReadSentinelsAsync(token).ConfigureAwait(false);
                     newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
+                    var switched = reports.Where(report => newMaster != oldMaster && report.CurrentMaster == newMaster);
+                    await periods.SpeedUpDemotionAsync(switched.Select(report => report.Endpoint), token).ConfigureAwait(false);
                     return SentinelFailover.GetPendingReason(
                         oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
                 },
@@ -101,8 +103,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     public async Task RefreshMembershipAsync(CancellationToken cancellationToken)
     {
-        // Use the intervals for a failover, so that the sentinels can still promote a replica.
-        var periods = await ShortenedPeriods.ForFailoverAsync(nodes, cancellationToken).ConfigureAwait(false);
+        var periods = await ShortenedPeriods.ForMembershipAsync(nodes, cancellationToken).ConfigureAwait(false);
         await using (periods.ConfigureAwait(false))
         {
             // A reset sentinel can't vote until it has rediscovered its peers, so refresh one at a time.

@@ -44,6 +44,14 @@ internal static class SentinelAgreement
         return candidates is [var only] ? only : null;
     }
 
+    /// <summary>Returns whether a sentinel is replacing a master that a quorum of sentinels considers down.</summary>
+    /// <remarks>
+    /// In any other failover, the sentinels still trust the old master. They demote the promoted replica unless the leading sentinel
+    /// announces it in time, which discards the writes that the replica accepted.
+    /// </remarks>
+    public static bool IsReplacingFailedMaster(IReadOnlyList<SentinelReport> reports) =>
+        reports.Any(report => report.IsFailingOver && report.Master!.Flags.Contains("o_down"));
+
     private static bool Contradicts(SentinelReport report, RedisEndpoint? master, long highestEpoch) =>
         report.Master!.ConfigEpoch < highestEpoch
         || (report.Master.ConfigEpoch == highestEpoch && master is not null && report.CurrentMaster != master);

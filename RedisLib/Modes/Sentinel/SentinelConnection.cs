@@ -9,9 +9,9 @@ namespace RedisLib.Modes.Sentinel;
 /// <summary>A connection to a master and replicas that are monitored by Redis Sentinel.</summary>
 /// <remarks>
 /// The client queries all sentinels and trusts the newest configuration, but writes to a node only after that node confirms that it is a
-/// master. As soon as a sentinel reports a newer master, the connection to the old master is retired, even if the new one isn't ready. A
-/// replica that is being promoted is used as soon as it reports the master role, which is up to a second before the sentinels return its
-/// address.
+/// master. As soon as a sentinel reports a newer master, the connection to the old master is retired, even if the new one isn't ready.
+/// A promoted replica reports the master role up to a second before the sentinels return its address. If the old master has failed, the
+/// client uses the replica during that time. In a manual failover, it uses neither node, because either could still be demoted.
 /// </remarks>
 internal sealed class SentinelConnection : SingleMasterConnection
 {
@@ -56,12 +56,16 @@ internal sealed class SentinelConnection : SingleMasterConnection
         if (newest is not null)
         {
             ApplyReport(newest);
-            await TrySwitchToAsync(newest.CurrentMaster!.Value, cancellationToken).ConfigureAwait(false);
         }
 
-        if (SentinelAgreement.FindCandidate(reports, _highestEpoch) is { } candidate)
+        var candidate = SentinelAgreement.FindCandidate(reports, _highestEpoch);
+        var isTentative = candidate is not null && candidate != _reportedMaster && !SentinelAgreement.IsReplacingFailedMaster(reports);
+        if (!isTentative)
         {
-            await TrySwitchToAsync(candidate, cancellationToken).ConfigureAwait(false);
+            foreach (var node in new[] { newest?.CurrentMaster, candidate }.OfType<RedisEndpoint>())
+            {
+                await TrySwitchToAsync(node, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         ClearBrokenLinks();
@@ -72,6 +76,14 @@ internal sealed class SentinelConnection : SingleMasterConnection
                 ? $"the sentinels report {reportedMaster} as the master, but "
                     + $"{Array.Find(roles, role => role.Endpoint == reportedMaster)?.Error ?? "it is not a master"}"
             : $"no sentinel reports the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Error))}";
+        if (isTentative && Array.Exists(roles, report => report.Endpoint == candidate && report.Role?.Role == NodeRole.Master))
+        {
+            // Clear the master before publishing, so that a normal failover isn't logged as a loss of the master.
+            master = null;
+            Serving = Serving with { Master = null };
+            NoMasterReason = $"{candidate} was promoted, but the sentinels have not announced it yet";
+        }
+
         Publish(ReplicationView.GetServingNodes(master, roles, Nodes));
         Nodes.CloseAllExcept(_dataNodes.ToHashSet());
         return newest is not null && IsStable ? RefreshIntervals.Stable : RefreshIntervals.Unstable;

@@ -4,7 +4,7 @@ using RedisLib.Administration;
 namespace RedisLib.Modes.Sentinel;
 
 /// <summary>
-/// Temporarily shortens the sentinels' polling intervals (info-period, publish-period, and ask-period) during setup or a manual failover.
+/// Temporarily shortens the sentinels' polling intervals (info-period, publish-period, and ask-period) while a topology is changed.
 /// </summary>
 /// <remarks>
 /// By default, sentinels send INFO every ten seconds and hello messages every two seconds. Versions before Redis 7 don't support SENTINEL
@@ -13,16 +13,23 @@ namespace RedisLib.Modes.Sentinel;
 internal sealed class ShortenedPeriods : IAsyncDisposable
 {
     /// <summary>The intervals to use during setup. They can be very short, because no replica is promoted at that stage.</summary>
-    private static readonly IReadOnlyDictionary<string, int> WhileForming = Milliseconds(info: 100);
+    private static readonly IReadOnlyDictionary<string, int> WhileForming = Milliseconds(info: 100, publish: 100);
 
     /// <summary>
-    /// The intervals to use during a failover. The INFO interval can't be too short, because a sentinel promotes only a replica whose last
-    /// INFO reply is less than three intervals old.
+    /// The intervals for applying a change to a running topology. The INFO interval can't be too short, because a sentinel promotes only a
+    /// replica whose last INFO reply is less than three intervals old.
     /// </summary>
-    private static readonly IReadOnlyDictionary<string, int> WhileFailingOver = Milliseconds(info: 1000);
+    private static readonly IReadOnlyDictionary<string, int> WhileReconfiguring = Milliseconds(info: 1000, publish: 100);
+
+    /// <summary>
+    /// The intervals for a sentinel that doesn't know the new master yet. The hello interval has its default value, because a sentinel
+    /// demotes an unexpected master after four hello intervals. A shorter one could undo the promotion before it's announced.
+    /// </summary>
+    private static readonly IReadOnlyDictionary<string, int> WhilePromoting = Milliseconds(info: 1000, publish: 2000);
 
     private readonly AdministeredNodes _nodes;
     private readonly Dictionary<RedisEndpoint, IReadOnlyDictionary<string, string>> _periodsBefore = [];
+    private readonly HashSet<RedisEndpoint> _demoting = [];
 
     private ShortenedPeriods(AdministeredNodes nodes) => _nodes = nodes;
 
@@ -36,7 +43,30 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
     /// Shortens the intervals so that sentinels detect role changes faster. Disposing the result restores the original intervals.
     /// </summary>
     public static Task<ShortenedPeriods> ForFailoverAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
-        BeginAsync(nodes, WhileFailingOver, cancellationToken);
+        BeginAsync(nodes, WhilePromoting, cancellationToken);
+
+    /// <summary>
+    /// Shortens the intervals so that reset sentinels rediscover their peers faster and can still promote a replica. Disposing the result
+    /// restores the original intervals.
+    /// </summary>
+    public static Task<ShortenedPeriods> ForMembershipAsync(AdministeredNodes nodes, CancellationToken cancellationToken) =>
+        BeginAsync(nodes, WhileReconfiguring, cancellationToken);
+
+    /// <summary>Shortens the hello interval of sentinels that know the new master, so that they demote the old one sooner.</summary>
+    public async Task SpeedUpDemotionAsync(IEnumerable<RedisEndpoint> sentinels, CancellationToken cancellationToken)
+    {
+        foreach (var sentinel in sentinels.Where(_periodsBefore.ContainsKey).Where(_demoting.Add))
+        {
+            try
+            {
+                await SetAsync(sentinel, WhileReconfiguring, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RedisConnectionException)
+            {
+                // Any sentinel can demote the old master, and it does so with the default interval too.
+            }
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -67,8 +97,7 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
                 {
                     shortened._periodsBefore[sentinel] = before.AsMap().ToDictionary(
                         period => period.Key.ToLowerInvariant(), period => period.Value.AsString(), StringComparer.Ordinal);
-                    await shortened.SetAsync(sentinel, period => periods[period].ToString(CultureInfo.InvariantCulture), cancellationToken)
-                        .ConfigureAwait(false);
+                    await shortened.SetAsync(sentinel, periods, cancellationToken).ConfigureAwait(false);
                 }
             }
             catch (RedisConnectionException)
@@ -80,16 +109,19 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
         return shortened;
     }
 
+    private Task SetAsync(RedisEndpoint sentinel, IReadOnlyDictionary<string, int> periods, CancellationToken cancellationToken) =>
+        SetAsync(sentinel, period => periods[period].ToString(CultureInfo.InvariantCulture), cancellationToken);
+
     private async Task SetAsync(RedisEndpoint sentinel, Func<string, string> valueOf, CancellationToken cancellationToken)
     {
         RedisArgument[] arguments = ["DEBUG", .. WhileForming.Keys.SelectMany(period => new RedisArgument[] { period, valueOf(period) })];
         _ = await _nodes[sentinel].SendAsync(RedisCommand.Create("SENTINEL", arguments), cancellationToken).ConfigureAwait(false);
     }
 
-    private static Dictionary<string, int> Milliseconds(int info) => new(StringComparer.Ordinal)
+    private static Dictionary<string, int> Milliseconds(int info, int publish) => new(StringComparer.Ordinal)
     {
         ["info-period"] = info,
-        ["publish-period"] = 100,
+        ["publish-period"] = publish,
         ["ask-period"] = 100,
     };
 }

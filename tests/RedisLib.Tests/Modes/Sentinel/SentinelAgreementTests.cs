@@ -77,6 +77,14 @@ public sealed class SentinelAgreementTests
     public void There_is_no_candidate_if_sentinels_are_promoting_different_replicas() =>
         Assert.Null(SentinelAgreement.FindCandidate([Promoting(11, 2, epoch: 3), Promoting(12, 3, epoch: 3)], highestEpoch: 3));
 
+    [Theory]
+    [InlineData("master,s_down,o_down,failover_in_progress", true)]
+    [InlineData("master,s_down,failover_in_progress", false)]
+    [InlineData("master,failover_in_progress", false)]
+    [InlineData("master,s_down,o_down", false)]
+    public void A_failover_replaces_a_failed_master_only_if_a_quorum_considers_it_down(string flags, bool expected) =>
+        Assert.Equal(expected, SentinelAgreement.IsReplacingFailedMaster([Reporting(11, 1, 3), SentinelAt(12, 1, [2], [11], 3, flags)]));
+
     private static RedisEndpoint? Choose(
         IReadOnlyList<SentinelReport> reports, int? named, long highestEpoch, bool isSwitchRecent = false) =>
         SentinelAgreement.Choose(reports, named is { } port ? At(port) : null, highestEpoch, isSwitchRecent)?.CurrentMaster;
