@@ -27,7 +27,7 @@ public interface ITopologyAdministrator : IAsyncDisposable
     /// <param name="replica">The replica to promote, or <see langword="null"/> to select one automatically.</param>
     /// <param name="cancellationToken">
     /// A token to cancel the wait. A failover that has already started continues. In Sentinel mode, writes to the old master are blocked
-    /// during the failover, so a canceled call can take about 10 seconds to return, until that master is replaced or accepts writes again.
+    /// during the failover, so a canceled call can take a few seconds to return, until that master is replaced or accepts writes again.
     /// </param>
     /// <exception cref="RedisException">No replica is eligible for promotion, or the failover didn't complete.</exception>
     Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken);

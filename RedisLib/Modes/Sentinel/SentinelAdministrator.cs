@@ -74,17 +74,16 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             oldMaster = leader.CurrentMaster!.Value;
             var preference = await _steps.PreferAsync(leader.Endpoint, oldMaster, replica, cancellationToken).ConfigureAwait(false);
             await using var restored = preference.ConfigureAwait(false);
+            Task<SentinelReport[]> WatchAsync(CancellationToken token) => WatchFailoverAsync(oldMaster, periods, token);
             var fence = await WriteFence.SetAsync(
-                nodes, oldMaster, ReadSentinelsAsync, leader.Endpoint, _pendingFences, Timeout, cancellationToken).ConfigureAwait(false);
+                nodes, oldMaster, WatchAsync, leader.Endpoint, _pendingFences, Timeout, cancellationToken).ConfigureAwait(false);
             await using var removed = fence.ConfigureAwait(false);
             await _steps.PromoteAsync(leader.Endpoint, cancellationToken).ConfigureAwait(false);
             await AdministeredNodes.PollAsync(
                 async token =>
                 {
-                    var reports = await ReadSentinelsAsync(token).ConfigureAwait(false);
+                    var reports = await WatchAsync(token).ConfigureAwait(false);
                     newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
-                    var switched = reports.Where(report => newMaster != oldMaster && report.CurrentMaster == newMaster);
-                    await periods.SpeedUpDemotionAsync(switched.Select(report => report.Endpoint), token).ConfigureAwait(false);
                     return SentinelFailover.GetPendingReason(
                         oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
                 },
@@ -128,6 +127,17 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         return SentinelHealthEvaluator.FindNewest(sentinels)
             ?? throw new RedisAdministrationException(
                 $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
+    }
+
+    /// <summary>Queries the sentinels, and makes those that know the new master demote the old one sooner.</summary>
+    private async Task<SentinelReport[]> WatchFailoverAsync(
+        RedisEndpoint oldMaster, ShortenedPeriods periods, CancellationToken cancellationToken)
+    {
+        var reports = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
+        var newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
+        var switched = reports.Where(report => newMaster != oldMaster && report.CurrentMaster == newMaster);
+        await periods.SpeedUpDemotionAsync(switched.Select(report => report.Endpoint), cancellationToken).ConfigureAwait(false);
+        return reports;
     }
 
     private Task<SentinelReport[]> ReadSentinelsAsync(CancellationToken cancellationToken) =>

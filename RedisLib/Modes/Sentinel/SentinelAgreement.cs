@@ -44,13 +44,21 @@ internal static class SentinelAgreement
         return candidates is [var only] ? only : null;
     }
 
-    /// <summary>Returns whether a sentinel is replacing a master that a quorum of sentinels considers down.</summary>
+    /// <summary>Returns whether the sentinels could still demote a promoted replica, which would discard its writes.</summary>
     /// <remarks>
-    /// In any other failover, the sentinels still trust the old master. They demote the promoted replica unless the leading sentinel
-    /// announces it in time, which discards the writes that the replica accepted.
+    /// Sentinels that can reach the old master demote a replica that isn't announced in time. The announcement is safe once a second
+    /// sentinel has it, because the leading sentinel can crash before it tells the others.
     /// </remarks>
-    public static bool IsReplacingFailedMaster(IReadOnlyList<SentinelReport> reports) =>
-        reports.Any(report => report.IsFailingOver && report.Master!.Flags.Contains("o_down"));
+    /// <param name="reports">The reports from the sentinels.</param>
+    /// <param name="promoted">The promoted replica.</param>
+    /// <param name="highestEpoch">The highest configuration epoch seen so far. Reports with a lower epoch aren't announcements.</param>
+    public static bool MayBeDemoted(IReadOnlyList<SentinelReport> reports, RedisEndpoint promoted, long highestEpoch)
+    {
+        var hasMasterFailed = reports.Any(report => report.IsFailingOver && report.Master!.Flags.Contains("o_down"));
+        var announcing = reports.Count(report => report.CurrentMaster == promoted && report.Master!.ConfigEpoch >= highestEpoch);
+        var responding = reports.Count(report => report.CurrentMaster is not null);
+        return !hasMasterFailed && announcing < (responding > 1 ? 2 : 1);
+    }
 
     private static bool Contradicts(SentinelReport report, RedisEndpoint? master, long highestEpoch) =>
         report.Master!.ConfigEpoch < highestEpoch

@@ -10,13 +10,16 @@ namespace RedisLib.Modes.Sentinel;
 /// <remarks>
 /// The client queries all sentinels and trusts the newest configuration, but writes to a node only after that node confirms that it is a
 /// master. As soon as a sentinel reports a newer master, the connection to the old master is retired, even if the new one isn't ready.
-/// A promoted replica reports the master role up to a second before the sentinels return its address. If the old master has failed, the
-/// client uses the replica during that time. In a manual failover, it uses neither node, because either could still be demoted.
+/// A promoted replica reports the master role up to a second before the sentinels announce it. If the old master has failed, the client
+/// uses the replica during that time. Otherwise, it writes to neither node, because either could still be demoted.
 /// </remarks>
 internal sealed class SentinelConnection : SingleMasterConnection
 {
     private readonly SentinelPool _sentinels;
     private RedisEndpoint? _reportedMaster;
+
+    /// <summary>The replica that is being promoted, if it must not get writes until the sentinels announce it.</summary>
+    private RedisEndpoint? _unannounced;
 
     /// <summary>
     /// The data nodes that the sentinels report, with the master first. The list is replaced atomically because callers read it
@@ -59,31 +62,23 @@ internal sealed class SentinelConnection : SingleMasterConnection
         }
 
         var candidate = SentinelAgreement.FindCandidate(reports, _highestEpoch);
-        var isTentative = candidate is not null && candidate != _reportedMaster && !SentinelAgreement.IsReplacingFailedMaster(reports);
-        if (!isTentative)
+        _unannounced = FindUnannounced(reports, candidate);
+        var isPromoted = candidate is not null && await TrySwitchToAsync(candidate.Value, cancellationToken).ConfigureAwait(false);
+        if (!isPromoted && newest is not null)
         {
-            foreach (var node in new[] { newest?.CurrentMaster, candidate }.OfType<RedisEndpoint>())
-            {
-                await TrySwitchToAsync(node, cancellationToken).ConfigureAwait(false);
-            }
+            await TrySwitchToAsync(newest.CurrentMaster!.Value, cancellationToken).ConfigureAwait(false);
         }
 
         ClearBrokenLinks();
         var roles = await Roles.ReadAsync(_dataNodes.Select(Nodes.Get), QueryTimeout, cancellationToken).ConfigureAwait(false);
         var master = GetConfirmedMaster(roles);
         NoMasterReason = master is not null ? NoMasterReason
+            : _unannounced is not null && _unannounced == _reportedMaster
+                ? $"{_unannounced} was promoted, but the sentinels have not announced it yet"
             : _reportedMaster is { } reportedMaster
                 ? $"the sentinels report {reportedMaster} as the master, but "
                     + $"{Array.Find(roles, role => role.Endpoint == reportedMaster)?.Error ?? "it is not a master"}"
             : $"no sentinel reports the master '{Options.ServiceName}': {string.Join("; ", reports.Select(report => report.Error))}";
-        if (isTentative && Array.Exists(roles, report => report.Endpoint == candidate && report.Role?.Role == NodeRole.Master))
-        {
-            // Clear the master before publishing, so that a normal failover isn't logged as a loss of the master.
-            master = null;
-            Serving = Serving with { Master = null };
-            NoMasterReason = $"{candidate} was promoted, but the sentinels have not announced it yet";
-        }
-
         Publish(ReplicationView.GetServingNodes(master, roles, Nodes));
         Nodes.CloseAllExcept(_dataNodes.ToHashSet());
         return newest is not null && IsStable ? RefreshIntervals.Stable : RefreshIntervals.Unstable;
@@ -98,6 +93,16 @@ internal sealed class SentinelConnection : SingleMasterConnection
             ref _dataNodes,
             [.. report.Replicas.Select(replica => replica.Endpoint).Prepend(report.Master.Endpoint).Prepend(reportedMaster).Distinct()]);
         SetMaster(reportedMaster);
+    }
+
+    /// <summary>Returns the replica that is being promoted if the sentinels could still demote it; otherwise, null.</summary>
+    private RedisEndpoint? FindUnannounced(SentinelReport[] reports, RedisEndpoint? candidate)
+    {
+        // Only the leading sentinel reports the candidate, so keep waiting for the same replica if that sentinel stops responding.
+        var promoted = candidate ?? (_unannounced == _reportedMaster ? _unannounced : null);
+        return promoted is { } node && node != Serving.Master?.Endpoint && SentinelAgreement.MayBeDemoted(reports, node, _highestEpoch)
+            ? node
+            : null;
     }
 
     /// <summary>Records the specified node as the master and immediately retires the connection to the previous master.</summary>
@@ -118,24 +123,32 @@ internal sealed class SentinelConnection : SingleMasterConnection
         }
     }
 
-    /// <summary>Routes writes to a new master as soon as it confirms its role, without waiting for the other nodes to be queried.</summary>
-    private async Task TrySwitchToAsync(RedisEndpoint reportedMaster, CancellationToken cancellationToken)
+    /// <summary>Switches to a new master as soon as it confirms its role, without waiting for the other nodes to be queried.</summary>
+    /// <returns><see langword="true"/> if the node is a master.</returns>
+    private async Task<bool> TrySwitchToAsync(RedisEndpoint reportedMaster, CancellationToken cancellationToken)
     {
         if (Serving.Master?.Endpoint == reportedMaster)
         {
-            return;
+            return true;
         }
 
         var node = Nodes.Get(reportedMaster);
         var roles = await Roles.ReadAsync([node], QueryTimeout, cancellationToken).ConfigureAwait(false);
-        if (roles[0].Role?.Role == NodeRole.Master)
+        if (roles[0].Role?.Role != NodeRole.Master)
         {
-            SetMaster(reportedMaster);
+            return false;
+        }
+
+        SetMaster(reportedMaster);
+        if (reportedMaster != _unannounced)
+        {
             Publish(new ServingNodes(
                 node,
                 [.. Serving.Replicas.Where(replica => replica.Endpoint != reportedMaster)],
                 [.. Serving.StaleReplicas.Where(replica => replica.Endpoint != reportedMaster)]));
         }
+
+        return true;
     }
 
     /// <summary>
@@ -145,7 +158,7 @@ internal sealed class SentinelConnection : SingleMasterConnection
     private RedisEndpoint? GetConfirmedMaster(
         DataNodeReport[] roles) => Array.Find(roles, report => report.Endpoint == _reportedMaster) switch
     {
-        { Role.Role: NodeRole.Master } => _reportedMaster,
+        { Role.Role: NodeRole.Master } when _reportedMaster != _unannounced => _reportedMaster,
         { Role: null } when Serving.Master?.Endpoint == _reportedMaster => _reportedMaster,
         _ => null,
     };

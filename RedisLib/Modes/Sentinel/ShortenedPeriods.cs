@@ -16,8 +16,8 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
     private static readonly IReadOnlyDictionary<string, int> WhileForming = Milliseconds(info: 100, publish: 100);
 
     /// <summary>
-    /// The intervals for applying a change to a running topology. The INFO interval can't be too short, because a sentinel promotes only a
-    /// replica whose last INFO reply is less than three intervals old.
+    /// The intervals for a running topology, except while a manual promotion is unannounced. The INFO interval can't be too short, because
+    /// a sentinel promotes only a replica whose last INFO reply is less than three intervals old.
     /// </summary>
     private static readonly IReadOnlyDictionary<string, int> WhileReconfiguring = Milliseconds(info: 1000, publish: 100);
 
@@ -29,7 +29,7 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
 
     private readonly AdministeredNodes _nodes;
     private readonly Dictionary<RedisEndpoint, IReadOnlyDictionary<string, string>> _periodsBefore = [];
-    private readonly HashSet<RedisEndpoint> _demoting = [];
+    private readonly HashSet<RedisEndpoint> _withShortHelloInterval = [];
 
     private ShortenedPeriods(AdministeredNodes nodes) => _nodes = nodes;
 
@@ -53,13 +53,15 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
         BeginAsync(nodes, WhileReconfiguring, cancellationToken);
 
     /// <summary>Shortens the hello interval of sentinels that know the new master, so that they demote the old one sooner.</summary>
+    /// <remarks>This method does nothing after the intervals have been restored.</remarks>
     public async Task SpeedUpDemotionAsync(IEnumerable<RedisEndpoint> sentinels, CancellationToken cancellationToken)
     {
-        foreach (var sentinel in sentinels.Where(_periodsBefore.ContainsKey).Where(_demoting.Add))
+        foreach (var sentinel in sentinels.Where(_periodsBefore.ContainsKey).Except(_withShortHelloInterval))
         {
             try
             {
                 await SetAsync(sentinel, WhileReconfiguring, cancellationToken).ConfigureAwait(false);
+                _withShortHelloInterval.Add(sentinel);
             }
             catch (RedisConnectionException)
             {
@@ -81,6 +83,8 @@ internal sealed class ShortenedPeriods : IAsyncDisposable
                 // The intervals aren't persisted, so a sentinel that is down restarts with its defaults.
             }
         }
+
+        _periodsBefore.Clear();
     }
 
     private static async Task<ShortenedPeriods> BeginAsync(

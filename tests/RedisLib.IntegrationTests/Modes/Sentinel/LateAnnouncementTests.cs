@@ -5,6 +5,7 @@ using TestServers;
 namespace RedisLib.IntegrationTests.Modes.Sentinel;
 
 /// <summary>Verifies that a manual failover is safe if the leading sentinel is late to announce the replica that it promoted.</summary>
+/// <remarks>The tests delay a sentinel by renaming one of the commands that it sends to <c>PING</c>.</remarks>
 public sealed class LateAnnouncementTests
 {
     /// <summary>How late the announcement is. In this time, the other sentinels see the replica's new role at least twice.</summary>
@@ -14,74 +15,74 @@ public sealed class LateAnnouncementTests
     public async Task The_other_sentinels_do_not_demote_the_promoted_replica()
     {
         await using var topology = await CreateTopologyAsync();
-        await IgnoreAsync(topology, "SLAVEOF");
         var failover = topology.Administrator.FailOverAsync(null, CancellationToken.None);
-        var candidate = await PromoteUnnoticedAsync(topology);
+        var (leader, promoted) = await PromoteAsync(topology, blockedCommand: "INFO");
+        var others = topology.Servers.Sentinels.Where(sentinel => sentinel != leader).ToList();
 
-        await Eventually.Is(async () => (await ReadAsync(topology, sentinel: 1)).Replicas.Any(replica => replica.Endpoint == candidate
+        await Eventually.Is(async () => (await ReadAsync(others[0])).Replicas.Any(replica => replica.Endpoint == promoted
             && replica.Fields["role-reported"] == "master" && replica.Number("role-reported-time") > DelayMilliseconds));
-        await RestoreCommandsAsync(topology);
+        await ConfigureAsync(topology, [leader], "rename-command", "SLAVEOF", "SLAVEOF", "rename-command", "INFO", "INFO");
 
-        Assert.Equal(candidate, (await failover).NewMaster);
-        Assert.All(
-            topology.Servers.Sentinels,
-            sentinel => Assert.DoesNotContain($"+convert-to-slave slave {candidate} ", sentinel.Log, StringComparison.Ordinal));
+        Assert.Equal(promoted, (await failover).NewMaster);
+        Assert.All(others, other => Assert.DoesNotContain($"+convert-to-slave slave {promoted} ", other.Log, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task Neither_master_gets_writes_until_the_announcement()
+    // Without INFO, the leading sentinel doesn't see the promotion. Without PUBLISH, it announces the new master only to clients.
+    [Theory]
+    [InlineData("INFO")]
+    [InlineData("PUBLISH")]
+    public async Task Neither_master_gets_writes_until_the_announcement(string blockedCommand)
     {
         await using var topology = await CreateTopologyAsync();
-        await IgnoreAsync(topology, "SLAVEOF");
+        await using var client = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithShortTimeout());
+        await Eventually.Is(() => client.MasterEndpoint is not null);
         var failover = RedisCommand.Create("SENTINEL", "FAILOVER", SentinelServers.ServiceName);
-        await Eventually.Is(async () => !(await topology.RunAsync(Leader(topology), failover)).IsError);
-        var candidate = await PromoteUnnoticedAsync(topology);
-
-        await Eventually.Is(() => topology.Connection.MasterEndpoint is null);
-        var write = topology.WriteAsync("key", "value").AsTask();
-        await using var impatient = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithShortTimeout());
+        var first = topology.Servers.Sentinels[0];
         await Eventually.Is(async () =>
-            (await Assert.ThrowsAsync<RedisUnavailableException>(async () => await impatient.WriteAsync("other", "value"u8.ToArray())))
-            .Message.Contains($"{candidate} was promoted, but the sentinels have not announced it yet", StringComparison.Ordinal));
-        Assert.False(write.IsCompleted);
-        await RestoreCommandsAsync(topology);
+            (await ReadAsync(first)).IsFailingOver || !(await topology.RunAsync(first.Endpoint, failover)).IsError);
+        var (leader, promoted) = await PromoteAsync(topology, blockedCommand);
+        await Eventually.Is(async () =>
+            client.MasterEndpoint is null && (blockedCommand == "INFO" || (await ReadAsync(leader)).CurrentMaster == promoted));
 
-        Assert.Equal(candidate, (await write).ServedBy);
+        var error = await Assert.ThrowsAsync<RedisUnavailableException>(async () => await client.WriteAsync("key", "value"u8.ToArray()));
+
+        Assert.Contains($"{promoted} was promoted, but the sentinels have not announced it yet", error.Message, StringComparison.Ordinal);
+        Assert.False(error.MayHaveBeenApplied);
+        await ConfigureAsync(topology, [leader], "rename-command", blockedCommand, blockedCommand);
+        await Eventually.Is(async () => (await client.WriteAsync("key", "value"u8.ToArray())).ServedBy == promoted);
     }
 
-    /// <summary>Creates a topology whose first sentinel doesn't abort a failover while the test delays it.</summary>
+    /// <summary>Creates a topology in which a failover stops after a sentinel has selected the replica to promote.</summary>
     private static async Task<FormedTopology> CreateTopologyAsync()
     {
         var topology = await FormedTopology.CreateAsync(RedisMode.Sentinel);
-        await ConfigureLeaderAsync(topology, "failover-timeout", (long)Eventually.DefaultDeadline.TotalMilliseconds);
+        var timeout = (long)Eventually.DefaultDeadline.TotalMilliseconds;
+        await ConfigureAsync(topology, topology.Servers.Sentinels, "failover-timeout", timeout, "rename-command", "SLAVEOF", "PING");
         return topology;
     }
 
-    /// <summary>Promotes the replica that the leading sentinel selected, without letting that sentinel see the new role.</summary>
-    private static async Task<RedisEndpoint> PromoteUnnoticedAsync(FormedTopology topology)
+    /// <summary>Blocks a command of the leading sentinel, and then promotes the replica that it selected.</summary>
+    private static async Task<(RedisProcess Leader, RedisEndpoint Promoted)> PromoteAsync(FormedTopology topology, string blockedCommand)
     {
-        await Eventually.Is(() => topology.Servers.Sentinels[0].Log.Contains("+failover-state-wait-promotion", StringComparison.Ordinal));
-        await IgnoreAsync(topology, "INFO");
-        var candidate = (await ReadAsync(topology, sentinel: 0)).Promoting!.Value;
-        await topology.RunAsync(candidate, RedisCommand.Create("REPLICAOF", "NO", "ONE"));
-        return candidate;
+        static bool IsLeader(RedisProcess sentinel) => sentinel.Log.Contains("+failover-state-wait-promotion", StringComparison.Ordinal);
+
+        await Eventually.Is(() => topology.Servers.Sentinels.Any(IsLeader));
+        var leader = topology.Servers.Sentinels.First(IsLeader);
+        await ConfigureAsync(topology, topology.Servers.Sentinels.Except([leader]), "rename-command", "SLAVEOF", "SLAVEOF");
+        await ConfigureAsync(topology, [leader], "rename-command", blockedCommand, "PING");
+        var promoted = (await ReadAsync(leader)).Promoting!.Value;
+        await topology.RunAsync(promoted, RedisCommand.Create("REPLICAOF", "NO", "ONE"));
+        return (leader, promoted);
     }
 
-    /// <summary>Makes the leading sentinel send <c>PING</c> instead of a command.</summary>
-    private static Task IgnoreAsync(FormedTopology topology, string command) =>
-        ConfigureLeaderAsync(topology, "rename-command", command, "PING");
+    private static async Task ConfigureAsync(
+        FormedTopology topology, IEnumerable<RedisProcess> sentinels, params RedisArgument[] settings) =>
+        await Task.WhenAll(sentinels.Select(sentinel =>
+            topology.RunAsync(sentinel.Endpoint, RedisCommand.Create("SENTINEL", ["SET", SentinelServers.ServiceName, .. settings]))));
 
-    private static Task RestoreCommandsAsync(FormedTopology topology) =>
-        ConfigureLeaderAsync(topology, "rename-command", "SLAVEOF", "SLAVEOF", "rename-command", "INFO", "INFO");
-
-    private static async Task ConfigureLeaderAsync(FormedTopology topology, params RedisArgument[] settings) =>
-        await topology.RunAsync(Leader(topology), RedisCommand.Create("SENTINEL", ["SET", SentinelServers.ServiceName, .. settings]));
-
-    private static RedisEndpoint Leader(FormedTopology topology) => topology.Servers.Sentinels[0].Endpoint;
-
-    private static async Task<SentinelReport> ReadAsync(FormedTopology topology, int sentinel)
+    private static async Task<SentinelReport> ReadAsync(RedisProcess sentinel)
     {
-        await using var connection = new NodeConnection(new() { Endpoint = topology.Servers.Sentinels[sentinel].Endpoint });
+        await using var connection = new NodeConnection(new() { Endpoint = sentinel.Endpoint });
         await connection.WaitUntilConnectedAsync();
         return (await SentinelReport.ReadAsync(
             [connection], SentinelServers.ServiceName, Eventually.DefaultDeadline, CancellationToken.None))[0];

@@ -78,12 +78,29 @@ public sealed class SentinelAgreementTests
         Assert.Null(SentinelAgreement.FindCandidate([Promoting(11, 2, epoch: 3), Promoting(12, 3, epoch: 3)], highestEpoch: 3));
 
     [Theory]
-    [InlineData("master,s_down,o_down,failover_in_progress", true)]
-    [InlineData("master,s_down,failover_in_progress", false)]
-    [InlineData("master,failover_in_progress", false)]
-    [InlineData("master,s_down,o_down", false)]
-    public void A_failover_replaces_a_failed_master_only_if_a_quorum_considers_it_down(string flags, bool expected) =>
-        Assert.Equal(expected, SentinelAgreement.IsReplacingFailedMaster([Reporting(11, 1, 3), SentinelAt(12, 1, [2], [11], 3, flags)]));
+    [InlineData("master,s_down,o_down,failover_in_progress", false)]
+    [InlineData("master,s_down,failover_in_progress", true)]
+    [InlineData("master,failover_in_progress", true)]
+    public void An_unannounced_replica_may_be_demoted_unless_a_quorum_considers_the_master_down(string flags, bool expected) =>
+        Assert.Equal(expected, SentinelAgreement.MayBeDemoted([Reporting(11, 1, 3), SentinelAt(12, 1, [2], [11], 3, flags)], At(2), 3));
+
+    [Fact]
+    public void A_promoted_replica_may_be_demoted_until_a_second_sentinel_announces_it()
+    {
+        Assert.True(SentinelAgreement.MayBeDemoted([Reporting(11, 2, 4), Reporting(12, 1, 3), Reporting(13, 1, 3)], At(2), 4));
+        Assert.False(SentinelAgreement.MayBeDemoted([Reporting(11, 2, 4), Reporting(12, 2, 4), Reporting(13, 1, 3)], At(2), 4));
+    }
+
+    [Fact]
+    public void A_report_from_an_older_epoch_is_not_an_announcement() =>
+        Assert.True(SentinelAgreement.MayBeDemoted([Reporting(11, 2, 4), Reporting(12, 2, 2)], At(2), 4));
+
+    [Fact]
+    public void One_announcement_is_enough_if_no_other_sentinel_responds()
+    {
+        Assert.False(SentinelAgreement.MayBeDemoted([Reporting(11, 2, 4), UnresponsiveSentinel(12)], At(2), 4));
+        Assert.True(SentinelAgreement.MayBeDemoted([UnresponsiveSentinel(11), UnresponsiveSentinel(12)], At(2), 4));
+    }
 
     private static RedisEndpoint? Choose(
         IReadOnlyList<SentinelReport> reports, int? named, long highestEpoch, bool isSwitchRecent = false) =>
