@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RedisTopologies.Resilience.Connections;
 
 namespace RedisTopologies.Resilience;
 
@@ -46,6 +47,10 @@ internal static class BuildHook
             if (value is { Key: "HostBuilding", Value: IHostBuilder builder })
             {
                 builder.ConfigureServices(Apply);
+            }
+            else if (value is { Key: "HostBuilt", Value: IHost host })
+            {
+                Hosts.OnBuilt(host);
             }
         }
 

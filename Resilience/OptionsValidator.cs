@@ -13,6 +13,7 @@ internal sealed class OptionsValidator : IValidateOptions<RedisResilienceOptions
         CheckRange(nameof(options.MaxEntryLifetime), options.MaxEntryLifetime, TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
         CheckRange(nameof(options.MaxPendingInvalidations), options.MaxPendingInvalidations, 2, 10_000_000);
         CheckText(nameof(options.CacheKeyPrefixes), options.CacheKeyPrefixes);
+        CheckText(nameof(options.DisposableCaches), options.DisposableCaches);
         CheckText(nameof(options.StateKeyWords), options.StateKeyWords);
         return result.Build();
 
@@ -21,7 +22,7 @@ internal sealed class OptionsValidator : IValidateOptions<RedisResilienceOptions
             if (values.Any(value => string.IsNullOrWhiteSpace(value) || value.EndsWith('*')))
             {
                 result.AddError($"{RedisResilienceOptions.SectionName}:{option} can't contain an empty value or a wildcard. "
-                    + "Specify literal text from the keys, such as \"product:\".");
+                    + "Specify literal text, such as the prefix \"product:\" or the cache \"HybridCache\".");
             }
         }
 

@@ -13,8 +13,8 @@ namespace Microsoft.Extensions.Hosting;
 public static class RedisResilienceExtensions
 {
     /// <summary>
-    /// Makes StackExchange.Redis connections recover by themselves, makes caches treat a slow or unavailable Redis as a miss, and replays
-    /// failed invalidations. The app reports itself as degraded while Redis is unavailable.
+    /// Makes StackExchange.Redis connections recover by themselves, and reports the app as degraded while Redis is unavailable. Output
+    /// caching, and the cache entries that the options declare disposable, treat a slow or unavailable Redis as a miss.
     /// </summary>
     /// <remarks>
     /// Call this method before the app connects to Redis. You can register clients and caches before or after it, and you can call it
@@ -54,7 +54,7 @@ public static class RedisResilienceExtensions
         section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true);
 
         // The binder ignores a single value in place of an array.
-        string[] arrays = [nameof(options.CacheKeyPrefixes), nameof(options.StateKeyWords)];
+        string[] arrays = [nameof(options.CacheKeyPrefixes), nameof(options.DisposableCaches), nameof(options.StateKeyWords)];
         if (Array.Find(arrays, name => section[name] is { Length: > 0 }) is { } single)
         {
             throw new InvalidOperationException($"{section.Path}:{single} must be an array. In an environment variable, append __0 to it.");

@@ -6,19 +6,27 @@ public sealed class RedisResilienceOptions
     internal const string SectionName = "RedisResilience";
 
     /// <summary>
-    /// Gets the prefixes of the <c>IDistributedCache</c> keys for which a slow or unavailable Redis counts as a miss. Name only data that
-    /// the app can load again. Output caching and <c>HybridCache</c> don't need a prefix.
+    /// Gets the prefixes of the <c>HybridCache</c> and <c>IDistributedCache</c> keys that are disposable. For these keys, a slow or
+    /// unavailable Redis counts as a miss. Name only data that the app can load again. Output caching needs no declaration.
     /// </summary>
     /// <remarks>Prefixes are case-sensitive, and don't include the cache's <c>InstanceName</c>.</remarks>
     public IList<string> CacheKeyPrefixes { get; } = [];
 
     /// <summary>
-    /// Gets the words that mark a key as state that the app can't load again. A <c>HybridCache</c> or <c>IDistributedCache</c> key that
-    /// contains one never times out early, and is never deleted. Words in a matching <see cref="CacheKeyPrefixes"/> entry don't count.
+    /// Gets the caches in which every key is disposable, unless it contains one of the <see cref="StateKeyWords"/>. Specify
+    /// <c>HybridCache</c>, <c>IDistributedCache</c>, or the service key of a keyed cache.
+    /// </summary>
+    public IList<string> DisposableCaches { get; } = [];
+
+    /// <summary>
+    /// Gets the words that exempt a key from <see cref="DisposableCaches"/>. They don't apply to keys that match one of the
+    /// <see cref="CacheKeyPrefixes"/>.
     /// </summary>
     public IList<string> StateKeyWords { get; } = ["auth", "basket", "cart", "counter", "lock", "session", "ticket", "token"];
 
-    /// <summary>Gets or sets how long a caller waits for one cache read or write. The default is 300 milliseconds.</summary>
+    /// <summary>
+    /// Gets or sets how long a read or fill of a disposable entry waits while nothing arrives from Redis. The default is 300 milliseconds.
+    /// </summary>
     public TimeSpan CacheTimeout { get; set; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Gets or sets how long a connection can be unresponsive before it's replaced. The default is 4.5 seconds.</summary>
@@ -26,8 +34,14 @@ public sealed class RedisResilienceOptions
     public TimeSpan SilenceTimeout { get; set; } = TimeSpan.FromSeconds(4.5);
 
     /// <summary>
-    /// Gets or sets whether a slow or failed invalidation returns normally instead of throwing. It's replayed either way, unless the
-    /// process exits first. The default is <see langword="false"/>.
+    /// Gets or sets whether direct commands fail immediately once an outage has lasted two seconds, instead of waiting for their timeout.
+    /// This includes the commands of locks, job queues, and backplanes. The default is <see langword="false"/>.
+    /// </summary>
+    public bool FailFast { get; set; }
+
+    /// <summary>
+    /// Gets or sets whether a slow or failed removal or update of a disposable entry returns normally instead of throwing. The entry is
+    /// invalidated later either way, unless the process exits first. The default is <see langword="false"/>.
     /// </summary>
     public bool DeferInvalidations { get; set; }
 

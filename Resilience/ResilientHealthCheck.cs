@@ -1,12 +1,19 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Options;
+using RedisTopologies.Resilience.Connections;
+using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience;
 
 /// <summary>Runs the primary health check in place of Aspire's, and reports a slow or unavailable Redis as degraded.</summary>
-internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHealthCheck> original, TimeSpan timeout) : IHealthCheck
+/// <param name="primary">Creates the primary health check.</param>
+/// <param name="original">Creates Aspire's health check.</param>
+/// <param name="host">The host's watchdogs and options.</param>
+/// <param name="failure">The status that the app has configured for a failure.</param>
+internal sealed class ResilientHealthCheck(
+    Func<IHealthCheck> primary, Func<IHealthCheck> original, ConnectionHost host, HealthStatus failure) : IHealthCheck
 {
     /// <summary>The time after which the app is degraded. A Kubernetes probe fails after one second by default.</summary>
     private static readonly TimeSpan DegradedTimeout = TimeSpan.FromMilliseconds(600);
@@ -15,6 +22,7 @@ internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHea
     private static readonly TimeSpan UnhealthyTimeout = TimeSpan.FromSeconds(3);
 
     private Task<HealthCheckResult>? _running;
+    private long? _firstCheck;
     private bool _hadPrimary;
 
     public static void Add(IServiceCollection services)
@@ -24,19 +32,16 @@ internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHea
             health => health.Registrations.ToList().ForEach(registration => originals.AddOrUpdate(registration, registration.Factory)));
         services.AddRedisPrimaryHealthChecks().AddOptions<HealthCheckServiceOptions>().PostConfigure<IServiceProvider>((health, provider) =>
         {
-            var isRequired = provider.GetRequiredService<IOptions<RedisResilienceOptions>>().Value.RequireRedis;
+            var host = provider.GetRequiredService<ConnectionHost>();
             foreach (var registration in health.Registrations)
             {
-                var replacement = registration.Factory;
+                var (replacement, failure) = (registration.Factory, registration.FailureStatus);
                 if (originals.TryGetValue(registration, out var before) && !ReferenceEquals(before, replacement))
                 {
-                    var check = new ResilientHealthCheck(
-                        () => replacement(provider), () => before(provider), isRequired ? UnhealthyTimeout : DegradedTimeout);
+                    var check = new ResilientHealthCheck(() => replacement(provider), () => before(provider), host, failure);
                     registration.Factory = _ => check;
-                    if (!isRequired && registration.FailureStatus == HealthStatus.Unhealthy)
-                    {
-                        registration.FailureStatus = HealthStatus.Degraded;
-                    }
+                    var degrades = !host.Options.RequireRedis && failure == HealthStatus.Unhealthy;
+                    registration.FailureStatus = degrades ? HealthStatus.Degraded : failure;
                 }
             }
         });
@@ -46,15 +51,26 @@ internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHea
     {
         // Callers share a running check, because each one blocks a thread while the client first connects.
         var check = _running is { IsCompleted: false } running ? running : _running = CheckAsync(context);
-        try
-        {
-            return await check.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            return new HealthCheckResult(context.Registration.FailureStatus, "Redis didn't respond in time.");
-        }
+
+        // Give the first connection time to find out whether the credentials work. Aspire names a keyed client's check NAME_KEY.
+        var key = context.Registration.Name.Split('_', 2) is [_, var suffix] ? suffix : "";
+        _firstCheck ??= Stopwatch.GetTimestamp();
+        var isStarting = !host.Clients.ContainsKey(key) && Stopwatch.GetElapsedTime(_firstCheck.Value) < UnhealthyTimeout;
+        await ((Task)check).WaitAsync(host.Options.RequireRedis || isStarting ? UnhealthyTimeout : DegradedTimeout, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        var result = check.IsCompleted
+            ? await check.ConfigureAwait(false)
+            : new HealthCheckResult(context.Registration.FailureStatus, "Redis didn't respond in time.");
+        return host.Clients.GetValueOrDefault(key) is { IsRejected: true } || (!_hadPrimary && IsConfigurationError(result.Exception))
+            ? new(failure, "The client has never connected to Redis. Check its connection string and credentials.", result.Exception)
+            : result;
     }
+
+    /// <summary>Returns whether creating the client failed for a reason that Redis's recovery wouldn't fix.</summary>
+    private static bool IsConfigurationError(Exception? exception) => exception is InvalidOperationException or ArgumentException
+        or RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure };
 
     /// <summary>
     /// Runs the primary health check. Falls back to the original check if the client has never reached a primary, because the app might
@@ -64,7 +80,7 @@ internal sealed class ResilientHealthCheck(Func<IHealthCheck> primary, Func<IHea
     {
         var result = await primary().CheckHealthAsync(context, CancellationToken.None).ConfigureAwait(false);
         _hadPrimary |= result.Status == HealthStatus.Healthy;
-        return _hadPrimary
+        return _hadPrimary || result.Exception is not null
             ? result
             : await Task.Run(() => original().CheckHealthAsync(context, CancellationToken.None)).ConfigureAwait(false);
     }

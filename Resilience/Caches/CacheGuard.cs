@@ -1,157 +1,201 @@
-using System.Globalization;
-
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Decides what happens when a read, a write, or an invalidation of one cache is slow or fails.</summary>
-internal sealed class CacheGuard
+/// <summary>Decides what happens when a read, a fill, an update, or a removal of a disposable entry is slow or fails.</summary>
+/// <remarks>An operation can outlive its caller's wait, so it must not use the caller's buffers or cancellation token.</remarks>
+internal sealed class CacheGuard(
+    CacheConnection connection, RedisResilienceOptions options, CacheTelemetry telemetry, CancellationToken stopped)
 {
-    /// <summary>The suffix of the keys that are read to test a connection. These keys are never written.</summary>
-    public const string ProbeKey = "redis-resilience-probe";
+    private readonly Timeouts _timeouts = new(options.CacheTimeout, key => connection.IsReceiving(key, options.CacheTimeout));
+    private readonly Quarantine _quarantine = new(options.MaxEntryLifetime, TimeProvider.System);
+    private readonly Replayer _invalidations = new(options.MaxPendingInvalidations, telemetry, stopped);
 
-    private readonly Func<string, Task<byte[]?>> _read;
-    private readonly RedisResilienceOptions _options;
-    private readonly Bypass _bypass;
-    private readonly InvalidationQueue _queue;
-    private readonly Replayer _replayer;
-    private readonly Quarantine _quarantine;
-    private volatile bool _hasConnected;
+    /// <summary>The comparisons of unwritten fills with the stored values. They're dropped if there are too many.</summary>
+    private readonly Replayer _comparisons = new(options.MaxPendingInvalidations, telemetry: null, stopped);
 
-    public CacheGuard(Func<string, Task<byte[]?>> read, RedisResilienceOptions options, CacheTelemetry telemetry, CancellationToken stopped)
-    {
-        (_read, _options, Telemetry) = (read, options, telemetry);
-        _bypass = new Bypass(ProbeAsync, options.CacheTimeout, telemetry, stopped);
-        _queue = new InvalidationQueue(options.MaxPendingInvalidations, telemetry.PendingChanged);
-        _replayer = new Replayer(_queue, _bypass, telemetry, stopped);
-        _quarantine = new Quarantine(options.MaxEntryLifetime, TimeProvider.System);
-    }
+    public CacheConnection Connection => connection;
 
-    public CacheTelemetry Telemetry { get; }
+    public CacheTelemetry Telemetry => telemetry;
 
-    public bool IsBypassed => _bypass.IsActive;
+    public RecentMisses Misses { get; } = new();
 
-    public int PendingCount => _queue.Count;
+    public bool Defers => options.DeferInvalidations;
 
-    public bool IsPending(string key) => _queue.Covers(key);
-
-    public Task ProbeAsync(int variant) => Start(string.Create(CultureInfo.InvariantCulture, $"{variant}:{ProbeKey}"), _read);
-
-    /// <summary>Starts a read. The first call to a cache can block while the client connects, so it runs on another thread.</summary>
-    public Task<byte[]?> Start(string key, Func<string, Task<byte[]?>> read) => _hasConnected ? read(key) : StartDetached(key, read);
+    public int PendingCount => _invalidations.Queue.Count;
 
     /// <summary>Reads an entry. Returns null if Redis is slow or unavailable, or if the entry might be stale.</summary>
-    public async Task<byte[]?> ReadAsync(string key, Func<string, Task<byte[]?>> read, Caller caller)
+    /// <param name="key">The key.</param>
+    /// <param name="read">Sends the read.</param>
+    /// <param name="isLookup">Whether the caller receives the result, and might therefore fill the entry.</param>
+    /// <param name="token">Cancels the wait.</param>
+    public async Task<byte[]?> ReadAsync(string key, Func<string, Task<byte[]?>> read, bool isLookup, CancellationToken token)
     {
-        caller.Token.ThrowIfCancellationRequested();
-        if (IsBypassed || MightBeStale(key))
+        token.ThrowIfCancellationRequested();
+        var reason = IsBypassed(key) ? "unavailable" : MightBeStale(key) ? "invalidation" : null;
+        if (reason is null)
         {
-            return Miss(IsBypassed ? "unavailable" : "invalidation");
+            var operation = Connection.Start(read, key);
+            await _timeouts.WaitAsync(operation, key, token);
+            reason = !Succeeded(operation, token) ? operation.IsCompleted ? "error" : "timeout"
+                : MightBeStale(key) ? "invalidation"
+                : null;
+            if (reason is null && await operation.ConfigureAwait(false) is { } value)
+            {
+                return value;
+            }
         }
 
-        var operation = Start(key, read);
-        await operation.WaitQuietlyAsync(_options.CacheTimeout, caller).ConfigureAwait(false);
-        return !Succeeded(operation, caller) ? Miss(operation.IsCompleted ? "error" : "timeout")
-            : MightBeStale(key) ? Miss("invalidation")
-            : await operation.ConfigureAwait(false);
+        if (reason is not null)
+        {
+            Telemetry.Missed(reason);
+        }
+
+        if (isLookup)
+        {
+            Misses.Add(key, reason is null or "invalidation" ? Miss.Real : Miss.Simulated);
+        }
+
+        return null;
     }
 
-    /// <summary>Writes an entry, and returns normally if Redis is slow or unavailable. The write is never repeated.</summary>
-    /// <remarks>A failed write can leave an older value in place, and a late one can overwrite a newer value. Both are deleted.</remarks>
-    public async Task WriteAsync(Func<Task> write, Invalidation deletion, Caller caller)
+    /// <summary>Stores a value that the app has just loaded. It's skipped if Redis didn't answer the read, and is never repeated.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="miss">The outcome of the read.</param>
+    /// <param name="write">Sends the write.</param>
+    /// <param name="onUnwritten">Is called if the value isn't known to be stored. It receives whether the write was sent.</param>
+    /// <param name="hasTags">Whether the write also changes other keys.</param>
+    /// <param name="token">Cancels the wait.</param>
+    public async Task FillAsync(string key, Miss miss, Func<Task> write, Action<bool> onUnwritten, bool hasTags, CancellationToken token)
     {
-        caller.Token.ThrowIfCancellationRequested();
-        if (IsBypassed)
+        token.ThrowIfCancellationRequested();
+        if (miss == Miss.Simulated || IsBypassed(key))
         {
-            Enqueue(deletion);
+            onUnwritten(false);
             return;
         }
 
-        var generation = _quarantine.Generation;
-        var operation = Start(write);
-        await operation.WaitQuietlyAsync(_options.CacheTimeout, caller).ConfigureAwait(false);
-        if (!operation.IsCompletedSuccessfully && !operation.HasAppError())
-        {
-            Enqueue(deletion, after: operation);
-        }
+        var operation = WriteAsync();
+        await _timeouts.WaitAsync(operation, hasTags ? null : key, token);
+        _ = Succeeded(operation, token);
 
-        if (Succeeded(operation, caller))
+        async Task WriteAsync()
+        {
+            var generation = _quarantine.Generation;
+            try
+            {
+                await Connection.Start(write).ConfigureAwait(false);
+                _quarantine.Release(key, generation);
+            }
+            catch (Exception exception) when (!exception.IsAppError())
+            {
+                onUnwritten(true);
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Replaces a value. If that fails, the old value is deleted later, and the failure is reported as for a removal.</summary>
+    public async Task UpdateAsync(Func<Task> write, Invalidation deletion, CancellationToken token)
+    {
+        var generation = _quarantine.Generation;
+        if (await ChangeAsync(write, deletion, ticket: null, Defers, token).ConfigureAwait(false))
         {
             _quarantine.Release(deletion.Name, generation);
         }
     }
 
-    /// <summary>Invalidates a key or tag. A failure is queued for replay, and is thrown unless invalidations are deferred.</summary>
-    public async Task InvalidateAsync(Func<Task> send, Invalidation invalidation, Caller caller)
+    /// <summary>Invalidates a key or tag. A failure is queued for replay, and is thrown unless it's deferred.</summary>
+    /// <remarks>
+    /// A key is queued before it's removed, so that HybridCache can't copy the old value back into memory in the meantime. A tag is queued
+    /// only if its eviction is slow or fails, because a queued tag makes every output cache read a miss.
+    /// </remarks>
+    public Task InvalidateAsync(Func<Task> send, Invalidation invalidation, bool defers, CancellationToken token) =>
+        ChangeAsync(send, invalidation, invalidation.IsTag ? null : _invalidations.Queue.TryAdd(invalidation), defers, token);
+
+    /// <summary>Queues an invalidation that no caller waits for.</summary>
+    public void Enqueue(Invalidation invalidation) => _ = TrackAsync(_invalidations.Queue.TryAdd(invalidation), Task.CompletedTask, false);
+
+    /// <summary>Queues a check of a stored value, and treats the key as a miss until then.</summary>
+    public void EnqueueComparison(Invalidation comparison)
     {
-        if (_options.DeferInvalidations && IsBypassed && _queue.TryAdd(invalidation, isExplicit: true) is { } unsent)
+        if (_comparisons.Queue.TryAdd(comparison) is { } ticket)
         {
-            _replayer.End(unsent, invalidated: false);
-            return;
-        }
-
-        // Queue a key before removing it, so that HybridCache can't copy the old value back into memory in the meantime. Queue a tag only
-        // if its eviction fails or times out, because a queued tag makes every output cache read a miss.
-        var ticket = invalidation.IsTag ? null : _queue.TryAdd(invalidation, isExplicit: true);
-        var operation = Start(send);
-        var timeout = _options.DeferInvalidations ? _options.CacheTimeout : Timeout.InfiniteTimeSpan;
-        await operation.WaitQuietlyAsync(timeout, caller).ConfigureAwait(false);
-
-        // Always replay an invalidation that is queued after it was sent, because another write might have failed in between.
-        var invalidates = ticket is not null;
-        if (invalidates || !operation.IsCompletedSuccessfully)
-        {
-            _ = TrackAsync(ticket ??= _queue.TryAdd(invalidation, isExplicit: true), operation, invalidates);
-        }
-
-        if (!Succeeded(operation, caller) && (!_options.DeferInvalidations || ticket is null))
-        {
-            await operation.WaitAsync(caller.Token).ConfigureAwait(false);
+            _comparisons.End(ticket, invalidated: false);
         }
     }
 
-    private static Task<byte[]?> StartDetached(string key, Func<string, Task<byte[]?>> read) =>
-        BlockingCalls.Factory.StartNew(() => read(key)).Unwrap();
-
-    private Task Start(Func<Task> write) => _hasConnected ? write() : BlockingCalls.Factory.StartNew(write).Unwrap();
-
-    private bool MightBeStale(string key) => _queue.Covers(key) || _quarantine.Covers(key);
-
-    private byte[]? Miss(string reason)
+    /// <summary>Sends an update or a removal, and returns whether it succeeded in time. A ticket means that success invalidates.</summary>
+    private async Task<bool> ChangeAsync(
+        Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, bool defers, CancellationToken token)
     {
-        Telemetry.Missed(reason);
-        return null;
+        var (key, invalidates) = (invalidation.Name, ticket is not null);
+        if (defers && IsBypassed(key) && (ticket ??= _invalidations.Queue.TryAdd(invalidation)) is { } unsent)
+        {
+            _invalidations.End(unsent, invalidated: false);
+            return false;
+        }
+
+        var operation = Connection.Start(send);
+        if (defers)
+        {
+            await _timeouts.WaitAsync(operation, invalidation.IsTag ? null : key, token);
+        }
+        else
+        {
+            await operation.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // Always replay what's queued after it was sent. A late update might have overwritten a newer value.
+        if (invalidates || !(operation.IsCompletedSuccessfully || operation.HasAppError()))
+        {
+            _ = TrackAsync(ticket ??= _invalidations.Queue.TryAdd(invalidation), operation, invalidates);
+        }
+
+        var succeeded = Succeeded(operation, token);
+        if (!succeeded && (!defers || ticket is null))
+        {
+            await operation.WaitAsync(token).ConfigureAwait(false);
+        }
+
+        return succeeded;
     }
 
-    /// <summary>Records the outcome of a wait. Throws if the caller canceled it, or if the app caused the error.</summary>
-    private bool Succeeded(Task operation, Caller caller)
+    private bool MightBeStale(string key) => _invalidations.Queue.Covers(key) || _comparisons.Queue.Covers(key) || _quarantine.Covers(key);
+
+    private bool IsBypassed(string key)
+    {
+        Telemetry.SetBypassed(Connection.HasBypass);
+        return Connection.IsBypassed(key, options.CacheTimeout);
+    }
+
+    /// <summary>Returns the outcome of a wait. Throws if the caller canceled it, or if the app caused the error.</summary>
+    private bool Succeeded(Task operation, CancellationToken token)
     {
         if (operation.IsCompletedSuccessfully)
         {
-            _hasConnected = true;
-            _bypass.Record(replied: true);
             return true;
         }
 
-        caller.Token.ThrowIfCancellationRequested();
+        token.ThrowIfCancellationRequested();
         if (operation.HasAppError())
         {
             operation.GetAwaiter().GetResult();
         }
 
-        Telemetry.Failed(operation.Exception?.InnerException);
-        _bypass.Record(operation.HasReply());
+        // The first connection often takes longer than the timeout, which isn't worth a warning.
+        if (operation.IsCompleted || Connection.IsCreated)
+        {
+            Telemetry.Failed(operation.Exception?.InnerException);
+        }
+
         return false;
     }
-
-    /// <summary>Queues a deletion that no caller waits for. It's sent when the specified write, if any, has finished.</summary>
-    private void Enqueue(Invalidation deletion, Task? after = null) =>
-        _ = TrackAsync(_queue.TryAdd(deletion, isExplicit: false), after ?? Task.CompletedTask, invalidates: false);
 
     /// <summary>Keeps an invalidation pending until a write has finished. A null ticket means that the queue is full.</summary>
     private async Task TrackAsync(InvalidationQueue.Ticket? ticket, Task operation, bool invalidates)
     {
         if (ticket is { } issued)
         {
-            _replayer.End(issued, await operation.SucceedsAsync().ConfigureAwait(false) && invalidates);
+            _invalidations.End(issued, await operation.SucceedsAsync().ConfigureAwait(false) && invalidates);
             return;
         }
 

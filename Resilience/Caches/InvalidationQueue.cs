@@ -11,8 +11,7 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
     private const int CharactersPerPlace = 256;
 
     private readonly Dictionary<(string Name, bool IsTag), LinkedListNode<Entry>> _entries = [];
-    private readonly LinkedList<Entry> _removals = new();
-    private readonly LinkedList<Entry> _repairs = new();
+    private readonly LinkedList<Entry> _ready = new();
     private volatile int _count;
     private int _places;
     private int _tags;
@@ -33,14 +32,14 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
         }
     }
 
-    /// <summary>Records a write in flight, or returns null if the queue is full. Half of it is reserved for explicit removals.</summary>
-    public Ticket? TryAdd(Invalidation invalidation, bool isExplicit)
+    /// <summary>Records a write in flight, or returns null if the queue is full.</summary>
+    public Ticket? TryAdd(Invalidation invalidation)
     {
         lock (_entries)
         {
             if (!_entries.TryGetValue((invalidation.Name, invalidation.IsTag), out var node))
             {
-                if (_places >= (isExplicit ? capacity : capacity / 2))
+                if (_places >= capacity)
                 {
                     return null;
                 }
@@ -49,19 +48,18 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
                 Account(invalidation, 1);
             }
 
-            node.Value.IsExplicit |= isExplicit;
+            node.Value.Invalidation = invalidation;
             return Begin(node);
         }
     }
 
-    /// <summary>Begins the replay of entries that have no write in flight, alternating between explicit removals and the rest.</summary>
+    /// <summary>Begins the replay of entries that have no write in flight.</summary>
     public List<Ticket> Take(int limit)
     {
         lock (_entries)
         {
             List<Ticket> tickets = [];
-            while (tickets.Count < limit
-                && (tickets.Count % 2 == 0 ? _removals.First ?? _repairs.First : _repairs.First ?? _removals.First) is { } node)
+            while (tickets.Count < limit && _ready.First is { } node)
             {
                 tickets.Add(Begin(node));
             }
@@ -92,7 +90,7 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
 
             if (entry.Repaired < entry.Failures)
             {
-                (entry.IsExplicit ? _removals : _repairs).AddLast(ticket.Node);
+                _ready.AddLast(ticket.Node);
                 return true;
             }
 
@@ -122,9 +120,8 @@ internal sealed class InvalidationQueue(int capacity, Action<int> countChanged)
 
     internal sealed class Entry(Invalidation invalidation)
     {
-        public Invalidation Invalidation => invalidation;
-
-        public bool IsExplicit { get; set; }
+        /// <summary>The latest invalidation of the key or tag.</summary>
+        public Invalidation Invalidation { get; set; } = invalidation;
 
         public int InFlight { get; set; }
 

@@ -1,47 +1,61 @@
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Distinguishes cache entries, which can be deleted safely, from state such as sessions.</summary>
-internal sealed class KeyRules(RedisResilienceOptions options)
+/// <summary>Applies the app's declarations to the keys of one cache.</summary>
+/// <param name="options">The declarations.</param>
+/// <param name="isWholeCache">Whether the app has declared the whole cache disposable.</param>
+/// <param name="hasSessions">Whether the app uses ASP.NET Core session state, whose keys are GUIDs.</param>
+/// <param name="onVeto">Receives the word that exempted a key from a declaration of the whole cache.</param>
+internal sealed class KeyRules(RedisResilienceOptions options, bool isWholeCache, bool hasSessions, Action<string> onVeto)
 {
-    private readonly string[] _prefixes = [.. options.CacheKeyPrefixes.OrderByDescending(prefix => prefix.Length)];
+    /// <summary>The prefix of the keys in which HybridCache stores the time of a tag's last removal.</summary>
+    public const string MarkerPrefix = "__MSFT_HCT__";
+
+    private readonly string[] _prefixes = [.. options.CacheKeyPrefixes];
     private readonly string[] _words = [.. options.StateKeyWords];
 
-    public bool HasPrefixes => _prefixes.Length > 0;
+    public bool DeclaresAnything => isWholeCache || _prefixes.Length > 0;
 
-    public static bool IsTagMarker(string key) => key.StartsWith(HybridCacheBackend.MarkerPrefix, StringComparison.Ordinal);
+    public static bool IsMarker(string key) => key.StartsWith(MarkerPrefix, StringComparison.Ordinal);
 
-    /// <summary>Returns whether an IDistributedCache key fails open. Tag markers and session keys (GUIDs) never do.</summary>
-    public bool IsDistributedEntry(string key) =>
-        MatchPrefix(key) is > 0 and var length && !IsState(key, length) && !IsTagMarker(key) && !Guid.TryParseExact(key, "D", out _);
+    public bool IsDisposable(string? key) => key is not null && !IsMarker(key) && (HasPrefix(key)
+        ? !IsGuid(key)
+        : isWholeCache && !(hasSessions && IsGuid(key)) && !HasStateWord(key));
 
-    public bool IsHybridEntry(string key) => IsTagMarker(key) || !IsState(key, MatchPrefix(key));
+    /// <summary>Returns whether a failed removal of a tag is replayed. The entries that have a tag are unknown.</summary>
+    public bool IsReplayedTag(string? tag) => DeclaresAnything && tag is not null && (HasPrefix(tag) || !HasStateWord(tag));
 
-    /// <summary>Returns whether a word can begin or end at an index, as in "auth:session" and "UserSession".</summary>
-    private static bool IsBoundary(string key, int index) => index == 0 || index == key.Length
-        || !char.IsLetter(key[index - 1]) || !char.IsLetter(key[index]) || (char.IsLower(key[index - 1]) && char.IsUpper(key[index]));
+    private static bool IsGuid(string key) => key.Length == 36 && Guid.TryParseExact(key, "D", out _);
 
-    private int MatchPrefix(string key)
+    /// <summary>Returns whether a state word is only a part of "author", "block", or "clock".</summary>
+    private static bool IsOtherWord(string key, int index, string word) => word switch
+    {
+        "auth" => key.AsSpan(index + word.Length) is ['o', 'r', .. var rest] && rest is not ['i', ..],
+        "lock" => index > 0 && key[index] == 'l' && char.ToLowerInvariant(key[index - 1]) is 'b' or 'c',
+        _ => false,
+    };
+
+    private bool HasPrefix(string key)
     {
         foreach (var prefix in _prefixes)
         {
             if (key.StartsWith(prefix, StringComparison.Ordinal))
             {
-                return prefix.Length;
+                return true;
             }
         }
 
-        return 0;
+        return false;
     }
 
-    private bool IsState(string key, int start)
+    private bool HasStateWord(string key)
     {
         foreach (var word in _words)
         {
-            for (var index = start; (index = key.IndexOf(word, index, StringComparison.OrdinalIgnoreCase)) >= 0; index++)
+            for (var index = 0; (index = key.IndexOf(word, index, StringComparison.OrdinalIgnoreCase)) >= 0; index++)
             {
-                var end = index + word.Length;
-                if (IsBoundary(key, index) && (IsBoundary(key, end) || (key[end] is 's' or 'S' && IsBoundary(key, end + 1))))
+                if (!IsOtherWord(key, index, word))
                 {
+                    onVeto(word);
                     return true;
                 }
             }

@@ -36,6 +36,15 @@ internal sealed class OutputCacheIndex
 
     public IOutputCacheStore Store { get; }
 
+    /// <summary>Gets the store's database, or null until it has connected.</summary>
+    public IDatabase? Database => _database;
+
+    public string ValuePrefix => $"{_instanceName}__MSOCV_";
+
+    public string TagKey(string tag) => $"{_instanceName}__MSOCT_{tag}";
+
+    public Task<byte[]?> ReadAsync(string key) => Store.GetAsync(key, CancellationToken.None).AsTask();
+
     /// <summary>Tags an entry that the store is writing. The score is the expiration time, as in the store.</summary>
     public Task TagAsync(string key, string[] tags, TimeSpan validFor) => Task.WhenAll(tags.Select(async tag =>
     {
@@ -47,33 +56,40 @@ internal sealed class OutputCacheIndex
     public async Task DeleteAsync(string key) =>
         await (await GetDatabaseAsync().ConfigureAwait(false)).KeyDeleteAsync(ValueKey(key)).ConfigureAwait(false);
 
-    /// <summary>Deletes the entries that have a tag, and returns whether there were any.</summary>
-    public async Task<bool> EvictAsync(string tag)
+    /// <summary>Sends the deletions of the entries that have a tag. The inner task completes when Redis has confirmed them.</summary>
+    public async Task<Task> StartEvictionAsync(string tag)
     {
         var database = await GetDatabaseAsync().ConfigureAwait(false);
-        foreach (var (keys, _) in _untagged.Where(one => one.Value == tag))
-        {
-            await DeleteAllAsync(keys).ConfigureAwait(false);
-            _untagged.TryRemove(keys, out _);
-        }
-
+        List<Task> deletions = [.. _untagged.Where(one => one.Value == tag).Select(one => RepairAsync(one.Key))];
         List<RedisValue> batch = [];
-        var found = false;
-        var entries = database.SortedSetScanAsync(TagKey(tag), pageSize: BatchSize, flags: CommandFlags.DemandMaster);
+        var entries = database.SortedSetScanAsync(TagKey(tag), pageSize: BatchSize);
         await foreach (var entry in entries.ConfigureAwait(false))
         {
             if (batch.Count == BatchSize)
             {
-                await EvictBatchAsync().ConfigureAwait(false);
+                deletions.Add(EvictBatchAsync());
             }
 
             batch.Add(entry.Element);
-            found = true;
         }
 
-        // If the tag has no entries, send a no-op write to verify that the server is still the primary. A replica could be out of date.
-        await (found ? EvictBatchAsync() : database.SortedSetRemoveAsync(TagKey(tag), RedisValue.EmptyString)).ConfigureAwait(false);
-        return found;
+        if (batch.Count > 0)
+        {
+            return Task.WhenAll([.. deletions, EvictBatchAsync()]);
+        }
+
+        // The tag has no entries. A no-op write verifies that the server is still the primary, because a replica could be out of date.
+        // The store tries too, in case a later version of it names its keys differently.
+        deletions.Add(UntagAsync([RedisValue.EmptyString]));
+        return Task.WhenAll([.. deletions, Store.EvictByTagAsync(tag, CancellationToken.None).AsTask()]);
+
+        async Task UntagAsync(RedisValue[] keys) => await database.SortedSetRemoveAsync(TagKey(tag), keys).ConfigureAwait(false);
+
+        async Task RepairAsync(RedisValue[] keys)
+        {
+            await DeleteAllAsync(keys).ConfigureAwait(false);
+            _untagged.TryRemove(keys, out _);
+        }
 
         // An entry keeps its tag until it's gone. The second deletion removes an entry that was stored again just before it was untagged.
         async Task EvictBatchAsync()
@@ -83,7 +99,7 @@ internal sealed class OutputCacheIndex
             await DeleteAllAsync(keys).ConfigureAwait(false);
             try
             {
-                await database.SortedSetRemoveAsync(TagKey(tag), keys).ConfigureAwait(false);
+                await UntagAsync(keys).ConfigureAwait(false);
                 await DeleteAllAsync(keys).ConfigureAwait(false);
             }
             catch
@@ -109,13 +125,11 @@ internal sealed class OutputCacheIndex
         if (_database is null)
         {
             // Any call makes the store connect.
-            await Store.GetAsync(CacheGuard.ProbeKey, CancellationToken.None).ConfigureAwait(false);
+            await ReadAsync("redis-resilience-probe").ConfigureAwait(false);
         }
 
         return _database!;
     }
 
-    private RedisKey ValueKey(string key) => $"{_instanceName}__MSOCV_{key}";
-
-    private RedisKey TagKey(string tag) => $"{_instanceName}__MSOCT_{tag}";
+    private RedisKey ValueKey(string key) => ValuePrefix + key;
 }

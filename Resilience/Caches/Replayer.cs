@@ -1,7 +1,7 @@
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Sends pending invalidations until they succeed.</summary>
-internal sealed class Replayer(InvalidationQueue queue, Bypass bypass, CacheTelemetry telemetry, CancellationToken stopped)
+internal sealed class Replayer(int capacity, CacheTelemetry? telemetry, CancellationToken stopped)
 {
     /// <summary>The number of invalidations in flight while Redis accepts them.</summary>
     private const int BatchSize = 500;
@@ -9,18 +9,16 @@ internal sealed class Replayer(InvalidationQueue queue, Bypass bypass, CacheTele
     /// <summary>The number of invalidations in flight while all of them fail.</summary>
     private const int TrialSize = 2;
 
-    /// <summary>The number of retry intervals between replays while Redis is too slow for this instance.</summary>
-    /// <remarks>Every skipped write queues a deletion. Without a pause, it would keep emptying the cache for healthy instances.</remarks>
-    private const int SlowPauseIntervals = 10;
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
 
     private int _isRunning;
 
+    public InvalidationQueue Queue { get; } = new(capacity, change => telemetry?.PendingChanged(change));
+
     /// <summary>Records that a write has finished, and starts replaying if necessary.</summary>
     public void End(InvalidationQueue.Ticket ticket, bool invalidated)
     {
-        if (queue.End(ticket, invalidated) && Interlocked.Exchange(ref _isRunning, 1) == 0)
+        if (Queue.End(ticket, invalidated) && Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
             Background.Run(RunAsync);
         }
@@ -33,41 +31,36 @@ internal sealed class Replayer(InvalidationQueue queue, Bypass bypass, CacheTele
             await DrainAsync().ConfigureAwait(false);
             Interlocked.Exchange(ref _isRunning, 0);
         }
-        while (queue.Count > 0 && Interlocked.Exchange(ref _isRunning, 1) == 0);
+        while (Queue.Count > 0 && Interlocked.Exchange(ref _isRunning, 1) == 0);
     }
 
     private async Task DrainAsync()
     {
         var (size, isDelayed) = (BatchSize, false);
-        while (queue.Count > 0)
+        while (Queue.Count > 0)
         {
-            var results = await Task.WhenAll(queue.Take(size).Select(ReplayAsync)).ConfigureAwait(false);
+            var results = await Task.WhenAll(Queue.Take(size).Select(ReplayAsync)).ConfigureAwait(false);
             var failures = results.Count(succeeded => !succeeded);
             if (failures > 0 && !isDelayed)
             {
                 isDelayed = true;
-                telemetry.ReplayDelayed();
+                telemetry?.ReplayDelayed();
             }
 
-            var isCaughtUp = failures == 0 && results.Length < size;
             size = failures > 0 && failures == results.Length ? TrialSize : BatchSize;
             await Task.Delay(failures > 0 || results.Length == 0 ? RetryInterval : TimeSpan.Zero, stopped).ConfigureAwait(false);
-            for (var i = 0; i < SlowPauseIntervals && isCaughtUp && bypass.IsFailing; i++)
-            {
-                await Task.Delay(RetryInterval, stopped).ConfigureAwait(false);
-            }
         }
 
         if (isDelayed)
         {
-            telemetry.Replayed();
+            telemetry?.Replayed();
         }
     }
 
     private async Task<bool> ReplayAsync(InvalidationQueue.Ticket ticket)
     {
         var succeeded = await Task.Run(ticket.Node.Value.Invalidation.Replay, stopped).SucceedsAsync().ConfigureAwait(false);
-        queue.End(ticket, succeeded);
+        Queue.End(ticket, succeeded);
         return succeeded;
     }
 }

@@ -2,26 +2,32 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Attempts every key or tag of a removal. HybridCache stops at the first failure, so the rest would never be replayed.</summary>
-internal sealed class ResilientHybridCache(HybridCache inner) : HybridCache
+/// <summary>Throws the failures that HybridCache hides in updates of disposable entries, and attempts all of their removals.</summary>
+internal class ResilientHybridCache(HybridCache inner, KeyRules keys) : HybridCache
 {
     /// <summary>The number of removals in flight, so that a large batch doesn't delay other commands.</summary>
     private const int BatchSize = 500;
 
-    /// <summary>Wraps a cache, unless it implements newer overloads that this class would hide.</summary>
-    public static HybridCache Wrap(HybridCache cache) =>
-        cache.GetType().GetMethods().Count(method => method.Name == nameof(GetOrCreateAsync) && method.DeclaringType == cache.GetType()) > 1
-            ? cache
-            : new ResilientHybridCache(cache);
+    private static readonly AsyncLocal<Update?> CurrentUpdate = new();
+
+    public HybridCache Inner => inner;
+
+    /// <summary>Returns the call to <see cref="SetAsync"/> that is writing a key, or null if the write is a fill.</summary>
+    public static Update? FindUpdate(string key) => CurrentUpdate.Value is { } update && update.Key == key ? update : null;
 
     public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key, TState state, Func<TState, CancellationToken, ValueTask<T>> factory, HybridCacheEntryOptions? options = null,
         IEnumerable<string>? tags = null, CancellationToken cancellationToken = default) =>
         inner.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
 
-    public override ValueTask SetAsync<T>(
+    public override async ValueTask SetAsync<T>(
         string key, T value, HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null,
-        CancellationToken cancellationToken = default) => inner.SetAsync(key, value, options, tags, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        var update = CurrentUpdate.Value = new Update(key);
+        await inner.SetAsync(key, value, options, tags, cancellationToken).ConfigureAwait(false);
+        await update.Result.ConfigureAwait(false);
+    }
 
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) =>
         inner.RemoveAsync(key, cancellationToken);
@@ -30,21 +36,35 @@ internal sealed class ResilientHybridCache(HybridCache inner) : HybridCache
         inner.RemoveByTagAsync(tag, cancellationToken);
 
     public override ValueTask RemoveAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
-        RemoveAllAsync(keys, key => inner.RemoveAsync(key, cancellationToken).AsTask());
+        RemoveAllAsync(keys, Keys.IsDisposable, key => inner.RemoveAsync(key, cancellationToken).AsTask());
 
     public override ValueTask RemoveByTagAsync(IEnumerable<string> tags, CancellationToken cancellationToken = default) =>
-        RemoveAllAsync(tags, tag => inner.RemoveByTagAsync(tag, cancellationToken).AsTask());
+        RemoveAllAsync(tags, Keys.IsReplayedTag, tag => inner.RemoveByTagAsync(tag, cancellationToken).AsTask());
 
-    private static async ValueTask RemoveAllAsync(IEnumerable<string>? names, Func<string, Task> remove)
+    private KeyRules Keys => keys;
+
+    /// <summary>Attempts every removal that can be replayed. The others run in order until one fails, as they do in HybridCache.</summary>
+    private static async ValueTask RemoveAllAsync(IEnumerable<string>? names, Func<string, bool> isReplayed, Func<string, Task> remove)
     {
-        var result = Task.CompletedTask;
-        foreach (var batch in (names ?? []).Chunk(BatchSize))
+        var (groups, result) = ((names ?? []).ToLookup(isReplayed), Task.CompletedTask);
+        foreach (var batch in groups[true].Chunk(BatchSize))
         {
             var removal = Task.WhenAll(batch.Select(remove));
             await removal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             result = result.IsCompletedSuccessfully ? removal : result;
         }
 
+        foreach (var name in groups[false])
+        {
+            await remove(name).ConfigureAwait(false);
+        }
+
         await result.ConfigureAwait(false);
+    }
+
+    /// <summary>A call to <see cref="SetAsync"/>, and the outcome of its write to Redis.</summary>
+    internal sealed record Update(string Key)
+    {
+        public Task Result { get; set; } = Task.CompletedTask;
     }
 }

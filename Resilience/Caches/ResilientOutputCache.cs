@@ -5,15 +5,14 @@ using Microsoft.AspNetCore.OutputCaching;
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Guards the Redis output cache store.</summary>
-internal sealed class ResilientOutputCache(IOutputCacheStore inner, OutputCacheIndex index, CacheGuard guard)
-    : IOutputCacheBufferStore, IDisposable
+internal sealed class ResilientOutputCache(OutputCacheIndex index, CacheGuard guard) : IOutputCacheBufferStore, IDisposable
 {
-    private readonly Func<string, Task<byte[]?>> _read = key => inner.GetAsync(key, CancellationToken.None).AsTask();
+    private readonly Func<string, Task<byte[]?>> _read = index.ReadAsync;
 
     public ValueTask<byte[]?> GetAsync(string key, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return new(guard.ReadAsync(key, _read, cancellationToken));
+        return new(guard.ReadAsync(key, _read, isLookup: true, cancellationToken));
     }
 
     public async ValueTask<bool> TryGetAsync(string key, PipeWriter destination, CancellationToken cancellationToken)
@@ -33,35 +32,40 @@ internal sealed class ResilientOutputCache(IOutputCacheStore inner, OutputCacheI
     public ValueTask SetAsync(
         string key, ReadOnlySequence<byte> value, ReadOnlyMemory<string> tags, TimeSpan validFor, CancellationToken cancellationToken)
     {
-        // Storing a response isn't an update, so skipping it leaves nothing to invalidate.
-        if (guard.IsBypassed)
-        {
-            return default;
-        }
-
         var (copy, tagsCopy) = (value.ToArray(), tags.ToArray());
-        return new(guard.WriteAsync(WriteAsync, Deletion(key), cancellationToken));
+        var miss = guard.Misses.Take(key);
+
+        // In a cluster, a tag can be on a shard that's down.
+        return Array.Exists(tagsCopy, tag => guard.Connection.IsRedisKeyBypassed(index.TagKey(tag)))
+            ? default
+            : new(guard.FillAsync(key, miss, WriteAsync, OnUnwritten, hasTags: tagsCopy.Length > 0, cancellationToken));
 
         Task WriteAsync() => Task.WhenAll(
-            inner.SetAsync(key, copy, tagsCopy, validFor, CancellationToken.None).AsTask(), index.TagAsync(key, tagsCopy, validFor));
-    }
+            index.Store.SetAsync(key, copy, tagsCopy, validFor, CancellationToken.None).AsTask(), index.TagAsync(key, tagsCopy, validFor));
 
-    public ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(tag);
-        return new(guard.InvalidateAsync(EvictAsync, new(tag, EvictAsync, IsTag: true), cancellationToken));
-
-        async Task EvictAsync()
+        // A failed write might have stored the response without its tags, and no eviction would find it.
+        void OnUnwritten(bool wasSent)
         {
-            // If nothing was found, the store tries too, in case a later version of it names its keys differently.
-            if (!await index.EvictAsync(tag).ConfigureAwait(false))
+            if (wasSent && tagsCopy.Length > 0)
             {
-                await inner.EvictByTagAsync(tag, CancellationToken.None).ConfigureAwait(false);
+                guard.Enqueue(new(key, () => index.DeleteAsync(key)));
             }
         }
     }
 
-    public void Dispose() => (inner as IDisposable)?.Dispose();
+    /// <summary>Evicts a tag. Like Microsoft's store, it fails only if the tag can't be read. Rejected deletions are replayed.</summary>
+    public ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(tag);
+        var eviction = new Invalidation(tag, () => index.StartEvictionAsync(tag).Unwrap(), IsTag: true);
+        return new(guard.InvalidateAsync(EvictAsync, eviction, guard.Defers, cancellationToken));
 
-    private Invalidation Deletion(string key) => new(key, () => index.DeleteAsync(key));
+        async Task EvictAsync()
+        {
+            var confirmation = await index.StartEvictionAsync(tag).ConfigureAwait(false);
+            await guard.InvalidateAsync(() => confirmation, eviction, defers: true, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose() => (index.Store as IDisposable)?.Dispose();
 }

@@ -1,5 +1,7 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Hosting;
 using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Connections;
@@ -9,53 +11,51 @@ internal static class ConnectionRegistration
 {
     public static void Add(IServiceCollection services)
     {
-        EndpointProviders.Register();
-        services.AddSingleton<ConnectionHost>();
-        services.AddHostedService(provider => provider.GetRequiredService<ConnectionHost>());
-        BuildHook.Add(services, ConfigureClients);
+        var host = new ConnectionHost();
+        Hosts.Add(host);
+        Hosts.Enter(host);
+        MultiplexerDiscovery.Register();
+        services.AddSingleton<IStartupFilter>(new RequestOwner(host));
+        services.PostConfigureAll<ConfigurationOptions>(options => MultiplexerDiscovery.Observe(options, host));
 
-        // Also wrap clients that the app resolves from its own service provider before the host is built.
-        PostConfigure(services, (options, host) =>
+        // Register the host late, so that a service provider that the app builds for its own use can't dispose it.
+        BuildHook.Add(services, built =>
         {
-            if (options is { EndPoints.Count: > 0 } && options.Defaults is RecoveryDefaults)
-            {
-                Wrap(options, host);
-            }
+            built.AddSingleton(host.Bind).Insert(0, ServiceDescriptor.Singleton<IHostedService>(host.Bind));
+            WatchClients(built, host);
         });
     }
 
-    private static void ConfigureClients(IServiceCollection services)
+    /// <summary>Watches each of the container's multiplexers from the time that it's created.</summary>
+    private static void WatchClients(IServiceCollection services, ConnectionHost host)
     {
-        // Aspire's configuration binder makes the default backlog policy explicit. A placeholder distinguishes that from the app's choice.
-        var placeholder = new BacklogPolicy { QueueWhileDisconnected = true };
-        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<ConfigurationOptions>>(
-            new ConfigureNamedOptions<ConfigurationOptions>(name: null, options => options.BacklogPolicy = placeholder)));
-        PostConfigure(services, (options, host) =>
+        foreach (var client in Registration.Find<IConnectionMultiplexer>(services))
         {
-            var isDefault = options.BacklogPolicy == placeholder && placeholder.QueueWhileDisconnected;
-            options.BacklogPolicy = isDefault ? null! : options.BacklogPolicy;
-
-            // Skip options that have no endpoints yet. Defaults selects a provider by endpoint on first use, and caches the result.
-            if (options.EndPoints.Count > 0)
+            if (client.Instance is IConnectionMultiplexer instance)
             {
-                Wrap(options, host)?.HasExplicitBacklog = !isDefault;
+                Watch(instance, client.Key);
             }
-        });
-    }
-
-    private static void PostConfigure(IServiceCollection services, Action<ConfigurationOptions, ConnectionHost> action) =>
-        services.AddSingleton<IPostConfigureOptions<ConfigurationOptions>>(provider =>
-            new PostConfigureOptions<ConfigurationOptions, ConnectionHost>(null, provider.GetRequiredService<ConnectionHost>(), action));
-
-    private static RecoveryDefaults? Wrap(ConfigurationOptions options, ConnectionHost host)
-    {
-        if (options.Defaults is not RecoveryDefaults { Host: not null } && ForwardingDefaults.Create() is { } defaults)
-        {
-            (defaults.Inner, defaults.Host) = (options.Defaults is RecoveryDefaults shared ? shared.Inner : options.Defaults, host);
-            options.Defaults = defaults;
-            options.BeforeSocketConnect += defaults.Subscribers.Add;
+            else if (client.Factory is not null)
+            {
+                client.Replace((provider, key) => Watch((IConnectionMultiplexer)client.Create(provider, key), key));
+            }
         }
 
-        return options.Defaults as RecoveryDefaults;
+        IConnectionMultiplexer Watch(IConnectionMultiplexer client, object? key)
+        {
+            var watchdog = host.Clients[$"{key}"] = host.Watch(client);
+            watchdog?.IsRegistered = true;
+            return client;
+        }
+    }
+
+    /// <summary>Attributes the multiplexers that a request creates to its host. Requests don't inherit the startup context.</summary>
+    private sealed class RequestOwner(ConnectionHost host) : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(handle => context =>
+        {
+            Hosts.Enter(host);
+            return handle(context);
+        }));
     }
 }

@@ -80,7 +80,7 @@ public sealed class ResilienceReplayTests(ITestOutputHelper output)
             "new", await (await StartAsync(run)).Hybrid.GetOrCreateAsync("price", _ => ValueTask.FromResult("new"), tags: ["tag"]));
     });
 
-    /// <summary>Registers only the package's caches. Its connection defaults apply to a whole process, including the other tests.</summary>
+    /// <summary>Registers only the package's caches. A watchdog's probes would add steps to every run.</summary>
     private static async Task<Instance> StartAsync(ExplorerRun run, bool isOutput = false)
     {
         var services = new ServiceCollection().AddLogging().AddMetrics().AddSingleton<ResilienceMetrics>()
@@ -88,6 +88,7 @@ public sealed class ResilienceReplayTests(ITestOutputHelper output)
             {
                 (options.CacheTimeout, options.DeferInvalidations) = (Hour, true);
                 options.CacheKeyPrefixes.Add("item");
+                options.DisposableCaches.Add(nameof(HybridCache));
             })
             .AddStackExchangeRedisCache(options => options.Configuration = run.CreateConnectionString())
             .AddStackExchangeRedisOutputCache(options => options.Configuration = run.CreateConnectionString());

@@ -32,7 +32,7 @@ internal static partial class Setups
         var services = builder.Services;
         if (setup is Setup.Package)
         {
-            builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add("item:"));
+            builder.AddRedisResilience(options => Array.ForEach(["item:", "hybrid:"], options.CacheKeyPrefixes.Add));
         }
 
         var isTuned = setup is Setup.Configured or Setup.FusionCache;

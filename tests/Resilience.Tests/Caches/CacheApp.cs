@@ -42,6 +42,8 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static TheoryData<Api> Apis => [.. Enum.GetValues<Api>()];
 
+    public static TheoryData<Api> KeyApis => [.. Enum.GetValues<Api>().Except([Api.Output])];
+
     public IHost Host => host;
 
     public RecordedLogs Logs => logs;
@@ -58,6 +60,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
         builder.Logging.AddProvider(logs).AddFilter("StackExchange", LogLevel.None);
         builder.Configuration["ConnectionStrings:cache"] = $"{connectionString}";
         builder.Configuration["RedisResilience:CacheKeyPrefixes:0"] = "item:";
+        builder.Configuration["RedisResilience:CacheKeyPrefixes:1"] = "hybrid:";
         builder.Configuration["RedisResilience:CacheTimeout"] = $"{Patient}";
         builder.AddRedisResilience(configure).AddRedisClient("cache");
         var services = builder.Services.AddStackExchangeRedisCache(_ => { }).AddStackExchangeRedisOutputCache(o => o.InstanceName = "app");
@@ -75,7 +78,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static void Impatient(RedisResilienceOptions options) => options.CacheTimeout = new RedisResilienceOptions().CacheTimeout;
 
-    /// <summary>Runs a synchronous call on a new thread to avoid the StackExchange.Redis race that BlockingCalls describes.</summary>
+    /// <summary>Runs a synchronous call on a new thread, because StackExchange.Redis 2 can confuse the calls of one thread.</summary>
     public static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

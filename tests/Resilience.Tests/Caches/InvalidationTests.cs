@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using RedisLib.Administration;
@@ -9,9 +10,16 @@ namespace Resilience.Tests.Caches;
 public sealed class InvalidationTests
 {
     [Theory]
-    [MemberData(nameof(CacheApp.Apis), MemberType = typeof(CacheApp))]
-    public Task A_failed_invalidation_throws_and_is_replayed(Api api) =>
-        AssertRepairedAsync(api, defers: false, app => Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(api)));
+    [MemberData(nameof(CacheApp.KeyApis), MemberType = typeof(CacheApp))]
+    public async Task A_failed_update_or_removal_throws_and_the_entry_is_invalidated_later(Api api)
+    {
+        await AssertRepairedAsync(api, defers: false, app => Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(api)));
+        await AssertRepairedAsync(api, defers: false, app => Assert.ThrowsAsync<RedisServerException>(() => app.WriteAsync(api, "new")));
+    }
+
+    [Fact]
+    public Task A_rejected_eviction_returns_as_it_does_without_the_package_and_is_replayed() =>
+        AssertRepairedAsync(Api.Output, defers: false, app => app.InvalidateAsync(Api.Output));
 
     [Theory]
     [MemberData(nameof(CacheApp.Apis), MemberType = typeof(CacheApp))]
@@ -20,26 +28,18 @@ public sealed class InvalidationTests
 
     [Theory]
     [MemberData(nameof(CacheApp.Apis), MemberType = typeof(CacheApp))]
-    public Task A_failed_update_deletes_the_old_value(Api api) =>
-        AssertRepairedAsync(api, defers: false, app => app.WriteAsync(api, "new"));
+    public Task A_deferred_update_returns_and_deletes_the_old_value(Api api) =>
+        AssertRepairedAsync(api, defers: true, app => app.WriteAsync(api, "new"));
 
     [Fact]
     public Task A_canceled_invalidation_is_replayed() => AssertRepairedAsync(Api.Async, defers: false, app =>
         Assert.ThrowsAnyAsync<OperationCanceledException>(() => app.Cache.RemoveAsync(CacheApp.Key, new CancellationToken(true))));
 
     [Fact]
-    public Task A_failure_does_not_skip_the_other_keys_of_a_removal() => AssertRepairedAsync(Api.Hybrid, defers: false, app =>
-        Assert.ThrowsAsync<RedisServerException>(() => app.Get<HybridCache>().RemoveAsync(["first", $"hybrid:{CacheApp.Key}"]).AsTask()));
-
-    [Fact]
-    public Task A_failure_does_not_skip_the_other_tags_of_a_removal() => AssertRepairedAsync(Api.HybridTag, defers: false, app =>
-        Assert.ThrowsAsync<RedisServerException>(() => app.Get<HybridCache>().RemoveByTagAsync(["first", "tag"]).AsTask()));
-
-    [Fact]
     public async Task Shutting_down_finishes_the_replay()
     {
         await using var redis = await RedisProcess.StartAsync();
-        using var app = await CacheApp.StartAsync(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(redis.Endpoint, options => options.DeferInvalidations = true);
         await app.WriteAsync(Api.Async, "old");
         await redis.RejectWritesAsync();
         await app.WriteAsync(Api.Async, "new");
@@ -52,26 +52,64 @@ public sealed class InvalidationTests
     }
 
     [Fact]
-    public async Task An_update_during_a_bypass_deletes_the_old_value()
+    public async Task An_update_during_a_bypass_waits_until_it_has_taken_effect()
     {
         await using var redis = await RedisProcess.StartAsync();
-        using var app = await CacheApp.StartAsync(redis.Endpoint, CacheApp.Impatient);
-        await app.FillAsync(Api.Async, "old");
+        using var app = await CacheApp.StartAsync($"{redis.Endpoint},syncTimeout=60000", CacheApp.Impatient);
+        using var other = await CacheApp.StartAsync(redis.Endpoint);
+        await app.WriteAsync(Api.Async, "old");
 
         redis.Pause();
         await Eventually.Is(() => app.Cache.GetAsync("item:other").IsCompleted);
-        await app.WriteAsync(Api.Async, "new");
+        var update = app.WriteAsync(Api.Async, "new");
+        Assert.False(update.IsCompleted);
         redis.Resume();
 
-        await Eventually.Is(async () => await redis.RunAsync($"EXISTS {CacheApp.Key}") == ":0");
+        await update;
+        Assert.Equal("new", await other.ReadAsync(Api.Async));
     }
 
     [Fact]
-    public async Task A_write_that_arrives_late_is_deleted()
+    public async Task A_skipped_fill_deletes_the_stored_value_only_if_they_differ()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync($"{redis.Endpoint},syncTimeout=60000", CacheApp.Impatient);
+        await Task.WhenAll(app.WriteAsync(Api.Async, "row", "item:same"), app.WriteAsync(Api.Async, "old row", "item:changed"));
+
+        redis.Pause();
+        foreach (var key in new[] { "item:same", "item:changed" })
+        {
+            Assert.Null(await app.ReadAsync(Api.Async, key));
+            await app.WriteAsync(Api.Async, "row", key);
+        }
+
+        redis.Resume();
+        await Eventually.Is(async () => await redis.RunAsync("EXISTS item:changed") == ":0");
+        await Eventually.Is(async () => await app.ReadAsync(Api.Async, "item:same") == "row");
+    }
+
+    [Fact]
+    public async Task The_miss_of_another_request_does_not_turn_an_update_into_a_fill()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync(redis.Endpoint);
+        using (new Activity("reader").Start())
+        {
+            Assert.Null(await app.ReadAsync(Api.Async));
+        }
+
+        await redis.RejectWritesAsync();
+
+        await Assert.ThrowsAsync<RedisServerException>(() => app.WriteAsync(Api.Async, "new"));
+    }
+
+    [Fact]
+    public async Task A_deferred_update_that_arrives_late_is_deleted()
     {
         await using var redis = await RedisProcess.StartAsync();
         await using var proxy = new TcpProxy(redis.Endpoint);
-        using var slow = await CacheApp.StartAsync(proxy.Endpoint, CacheApp.Impatient);
+        using var slow = await CacheApp.StartAsync(
+            proxy.Endpoint, options => (options.CacheTimeout, options.DeferInvalidations) = (TimeSpan.FromSeconds(1), true));
         using var other = await CacheApp.StartAsync(redis.Endpoint);
         await slow.FillAsync(Api.Async, "first");
         var release = new TaskCompletionSource();
@@ -98,7 +136,7 @@ public sealed class InvalidationTests
             await redis.RunAsync("ACL SETUSER default -del -unlink");
         });
 
-        await Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(Api.Output));
+        await app.InvalidateAsync(Api.Output);
         await redis.RunAsync("ACL SETUSER default +@all");
 
         await Eventually.Is(async () => await other.ReadAsync(Api.Output) is null);
@@ -142,13 +180,13 @@ public sealed class InvalidationTests
     {
         await using var redis = await RedisProcess.StartAsync();
         using var app = await CacheApp.StartAsync(redis.Endpoint, o => (o.MaxPendingInvalidations, o.DeferInvalidations) = (2, true));
-        string[] keys = ["item:queued", "item:dropped", "item:reserved", "item:thrown"];
+        string[] keys = ["item:queued", "item:dropped", "item:removed", "item:thrown"];
         await Task.WhenAll(keys.Select(key => app.WriteAsync(Api.Async, "old", key)));
 
         await redis.RejectWritesAsync();
         await app.WriteAsync(Api.Async, "new", keys[0]);
-        await app.WriteAsync(Api.Async, "new", keys[1]);
         await app.InvalidateAsync(Api.Async, keys[2]);
+        await Assert.ThrowsAsync<RedisServerException>(() => app.WriteAsync(Api.Async, "new", keys[1]));
         await Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(Api.Async, keys[3]));
         await app.WaitForFailedReplayAsync();
         await redis.RejectWritesAsync(false);
@@ -166,7 +204,7 @@ public sealed class InvalidationTests
         await using var redis = await RedisProcess.StartAsync();
         using var app = await CacheApp.StartAsync(redis.Endpoint);
         await redis.RejectWritesAsync();
-        await app.Cache.SetStringAsync(CacheApp.Key, "new");
+        await Assert.ThrowsAsync<RedisServerException>(() => app.Cache.SetStringAsync(CacheApp.Key, "new"));
 
         await app.Host.StopAsync();
 
@@ -187,7 +225,7 @@ public sealed class InvalidationTests
             await Task.WhenAll(pages.Select(page => other.FillAsync(Api.Output, "old", page)));
 
             await node.RejectWritesAsync();
-            await Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(Api.Output));
+            await app.InvalidateAsync(Api.Output);
             await app.WaitForFailedReplayAsync();
             await node.RejectWritesAsync(false);
             await app.WaitForReplayAsync();
@@ -200,7 +238,8 @@ public sealed class InvalidationTests
     {
         await using var redis = await RedisProcess.StartAsync();
         using var app = await CacheApp.StartAsync(redis.Endpoint, options => options.DeferInvalidations = defers);
-        await app.FillAsync(api, "old");
+        await app.WriteAsync(api, "old");
+        Assert.Equal("old", await app.ReadAsync(api));
 
         await redis.RejectWritesAsync();
         await change(app);

@@ -19,7 +19,7 @@ public sealed class QueueTests
                 writes.AddRange(queue.Take(random.Next(2)).Select(ticket => (ticket, true, false)));
                 if (step < 20 && random.Next(3) == 0)
                 {
-                    writes.Add((queue.TryAdd(Deletion, isExplicit: true)!.Value, random.Next(2) == 0, false));
+                    writes.Add((queue.TryAdd(Deletion)!.Value, random.Next(2) == 0, false));
                 }
                 else if (writes.Count > 0)
                 {
@@ -46,11 +46,11 @@ public sealed class QueueTests
     public void A_long_key_takes_several_places()
     {
         var queue = new InvalidationQueue(10, _ => { });
-        var ticket = queue.TryAdd(Deletion with { Name = new string('k', 10_000) }, isExplicit: true);
+        var ticket = queue.TryAdd(Deletion with { Name = new string('k', 10_000) });
 
-        Assert.Null(queue.TryAdd(Deletion, isExplicit: true));
+        Assert.Null(queue.TryAdd(Deletion));
         queue.End(ticket!.Value, invalidated: true);
-        Assert.NotNull(queue.TryAdd(Deletion, isExplicit: true));
+        Assert.NotNull(queue.TryAdd(Deletion));
     }
 
     [Fact]

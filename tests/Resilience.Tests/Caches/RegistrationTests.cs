@@ -12,6 +12,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
+using RedisTopologies.Resilience;
 using TestServers;
 using ZiggyCreatures.Caching.Fusion;
 
@@ -28,6 +29,7 @@ public sealed class RegistrationTests
     [InlineData("CacheKeyPrefixes:1", "")]
     [InlineData("CacheKeyPrefixes:1", "item:*")]
     [InlineData("CacheKeyPrefixes", "item:")]
+    [InlineData("DisposableCaches", "HybridCache")]
     [InlineData("CacheKeyPrefix", "item:")]
     public async Task An_invalid_option_stops_the_app_and_is_named(string option, string value)
     {
@@ -98,29 +100,72 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public async Task A_cache_that_cannot_be_guarded_is_reported()
+    public async Task Health_is_degraded_without_Redis_unless_the_credentials_have_never_worked()
     {
-        await using var redis = await RedisProcess.StartAsync();
-        using var app = await CacheApp.StartAsync(
-            redis.Endpoint, register: builder => builder.Services.Replace(ServiceDescriptor.Transient<IDistributedCache, RedisCache>()));
+        await using var redis = await RedisProcess.StartAsync("user app on >secret ~* &* +@all", "user default on >other");
+        using var working = await CacheApp.StartAsync($"{redis.Endpoint},user=app,password=secret");
+        await Eventually.Is(async () => await GetStatusAsync(working) == HealthStatus.Healthy);
+        foreach (var settings in new[] { $"{redis.Endpoint},user=app,password=wrong", $"{redis.Endpoint}", "" })
+        {
+            using var rejected = await CacheApp.StartAsync(settings);
+            await Eventually.Is(async () => await GetStatusAsync(rejected) == HealthStatus.Unhealthy);
+        }
 
-        await Eventually.Is(() => app.CountLogs("IDistributedCache doesn't fail open") == 1);
-        Assert.Equal(0, app.CountLogs("IOutputCacheStore"));
+        await redis.KillAsync();
+        using var started = await CacheApp.StartAsync($"{redis.Endpoint},user=app,password=secret");
+
+        Assert.Equal((HealthStatus.Degraded, HealthStatus.Degraded), (await GetStatusAsync(working), await GetStatusAsync(started)));
+
+        static async Task<HealthStatus> GetStatusAsync(CacheApp app) => (await app.Get<HealthCheckService>().CheckHealthAsync()).Status;
     }
 
     [Fact]
-    public async Task Keyed_caches_are_guarded()
+    public async Task One_log_entry_says_what_is_covered_and_how_to_cover_the_rest()
+    {
+        using var undeclared = await CacheApp.StartAsync("", options => options.CacheKeyPrefixes.Clear());
+        using var declared = await CacheApp.StartAsync("", options => options.DisposableCaches.Add("HybridCache"));
+        using var misspelled = await CacheApp.StartAsync("", options => options.DisposableCaches.Add("Hybrid"));
+        using var transient = await CacheApp.StartAsync(
+            "", register: builder => builder.Services.Replace(ServiceDescriptor.Transient<IDistributedCache, RedisCache>()));
+
+        AssertEntry(undeclared, LogLevel.Warning, "Output caching fails open.", "add \"HybridCache\" to RedisResilience:DisposableCaches");
+        AssertEntry(declared, LogLevel.Information, "HybridCache fails open, except", "IDistributedCache fails open for keys that");
+        AssertEntry(misspelled, LogLevel.Warning, "names \"Hybrid\", but");
+        AssertEntry(transient, LogLevel.Warning, "IDistributedCache isn't covered");
+
+        static void AssertEntry(CacheApp app, LogLevel level, params string[] texts)
+        {
+            var entry = Assert.Single(app.Logs.Entries, line => line.Category.StartsWith("RedisTopologies", StringComparison.Ordinal));
+            Assert.Equal(level, entry.Level);
+            Assert.All(texts, text => Assert.Contains(text, entry.Text));
+        }
+    }
+
+    [Fact]
+    public async Task A_guarded_cache_is_still_a_RedisCache()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync(redis.Endpoint);
+        await app.WriteAsync(Api.Async, "kept");
+
+        Assert.Equal("kept"u8.ToArray(), await ((RedisCache)app.Cache).GetAsync(CacheApp.Key));
+    }
+
+    [Fact]
+    public async Task A_keyed_cache_can_be_declared_disposable()
     {
         await using var redis = await RedisProcess.StartAsync();
         using var app = await CacheApp.StartAsync(redis.Endpoint, options => options.DeferInvalidations = true, builder => builder.Services
+            .Configure<RedisResilienceOptions>(options => options.DisposableCaches.Add("own"))
             .AddKeyedSingleton<IDistributedCache>(
                 "own", (_, _) => new RedisCache(new RedisCacheOptions { Configuration = $"{redis.Endpoint}" }))
             .AddKeyedHybridCache("own", options => options.DistributedCacheServiceKey = "own"));
         await redis.RejectWritesAsync();
 
-        await app.Host.Services.GetRequiredKeyedService<IDistributedCache>("own").RemoveAsync(CacheApp.Key);
+        await app.Host.Services.GetRequiredKeyedService<IDistributedCache>("own").RemoveAsync("any");
         await app.Host.Services.GetRequiredKeyedService<HybridCache>("own").RemoveAsync("any");
 
+        await Assert.ThrowsAnyAsync<Exception>(() => app.Get<HybridCache>().RemoveAsync("any").AsTask());
         await Eventually.Is(() => app.CountLogs("Invalidations of the own cache") == 1);
     }
 
@@ -153,7 +198,7 @@ public sealed class RegistrationTests
             redis.Endpoint, register: builder => builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddReader(reader)));
 
         await redis.RejectWritesAsync();
-        await app.WriteAsync(Api.Async, "new");
+        await Assert.ThrowsAnyAsync<Exception>(() => app.WriteAsync(Api.Async, "new"));
         await app.ReadAsync(Api.Async);
         reader.Collect();
 

@@ -14,6 +14,12 @@ internal static class ServerControl
         return await reader.ReadLineAsync();
     }
 
+    public static async Task<string> ReadCommandStatisticsAsync(this RedisProcess redis)
+    {
+        await using var client = await StackExchange.Redis.ConnectionMultiplexer.ConnectAsync($"{redis.Endpoint},allowAdmin=true");
+        return (await client.GetServers()[0].InfoRawAsync("commandstats"))!;
+    }
+
     /// <summary>Makes a server reject writes while it still serves reads, as a demoted primary does.</summary>
     public static async Task RejectWritesAsync(this RedisProcess redis, bool rejects = true) =>
         Assert.Equal("+OK", await redis.RunAsync($"CONFIG SET min-replicas-to-write {(rejects ? 9 : 0)}"));

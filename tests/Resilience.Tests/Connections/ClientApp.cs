@@ -13,7 +13,7 @@ public enum ClientKind
     BeforeBuild,
 }
 
-/// <summary>A host with one client. It isn't started, so that it never receives the logs of other tests' multiplexers.</summary>
+/// <summary>A host with one client.</summary>
 internal sealed record ClientApp(IHost Host, IConnectionMultiplexer Client, RecordedLogs Logs) : IAsyncDisposable
 {
     public IDatabase Database => Client.GetDatabase();
@@ -29,17 +29,21 @@ internal sealed record ClientApp(IHost Host, IConnectionMultiplexer Client, Reco
     }
 
     public static Task<ClientApp> ConnectAsync(
-        string connection, ClientKind kind = ClientKind.Aspire, Action<ConfigurationOptions>? configure = null) => Task.Run(async () =>
+        string connection, ClientKind kind = ClientKind.Aspire, Action<ConfigurationOptions>? configure = null, bool failsFast = false) =>
+        Task.Run(() => CreateAsync(connection, kind, configure, failsFast));
+
+    private static async Task<ClientApp> CreateAsync(
+        string connection, ClientKind kind, Action<ConfigurationOptions>? configure, bool failsFast)
     {
         var (builder, logs) = (CreateBuilder(connection), new RecordedLogs());
-        builder.Logging.AddProvider(logs);
+        builder.AddRedisResilience(options => options.FailFast = failsFast).Logging.AddProvider(logs);
         builder.AddRedisClient("redis", configureOptions: configure);
         builder.AddKeyedRedisClient("redis", configureOptions: configure);
         var early = kind == ClientKind.BeforeBuild ? await ConnectionMultiplexer.ConnectAsync(connection) : null;
         var host = builder.Build();
         var key = kind == ClientKind.Keyed ? "redis" : null;
         return new ClientApp(host, early ?? host.Services.GetRequiredKeyedService<IConnectionMultiplexer>(key), logs);
-    });
+    }
 
     public static async Task<string> SendAsync(RedisProcess server, string command)
     {

@@ -16,17 +16,17 @@ public sealed class DefaultsTests
     [InlineData("example.cloud.redislabs.com:12000")]
     public void Cloud_defaults_are_preserved(string address)
     {
+        using var host = ClientApp.CreateBuilder(address).Build();
         foreach (var options in new[] { Resolve(address), ConfigurationOptions.Parse(address) })
         {
-            var original = EndpointProviders.GetOriginal(options.EndPoints);
-            Assert.IsNotType<RecoveryDefaults>(original, exactMatch: false);
-            Assert.IsType<RecoveryDefaults>(options.Defaults, exactMatch: false);
+            var original = MultiplexerDiscovery.GetOriginal(options.EndPoints);
+            Assert.IsType(original.GetType(), options.Defaults, exactMatch: false);
             Assert.Equal(original.GetDefaultSsl(options.EndPoints), options.Ssl);
             Assert.Equal(original.GetSslHostFromEndpoints(options.EndPoints), options.Defaults.GetSslHostFromEndpoints(options.EndPoints));
             Assert.True(original.AbortOnConnectFail || !options.AbortOnConnectFail);
             Assert.All(
                 typeof(DefaultOptionsProvider).GetProperties()
-                    .Where(property => property.Name is not ("HeartbeatInterval" or "ReconnectRetryPolicy" or "AbortOnConnectFail")),
+                    .Where(property => property.Name != "AbortOnConnectFail"),
                 property => Assert.Equal(property.GetValue(original), property.GetValue(options.Defaults)));
         }
     }

@@ -1,3 +1,4 @@
+using StackExchange.Redis;
 using TestServers;
 
 namespace Resilience.Tests.Connections;
@@ -5,6 +6,7 @@ namespace Resilience.Tests.Connections;
 public sealed class DemotionTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public Task A_writer_follows_an_address_that_moves_late() => Task.WhenAll(
         FollowAsync(ClientKind.Aspire, startsDemoted: false),
         FollowAsync(ClientKind.BeforeBuild, startsDemoted: false),
@@ -13,7 +15,7 @@ public sealed class DemotionTests
         FollowAsync(ClientKind.Keyed, startsDemoted: false, "user default on nopass ~* &* +@all -quit -info -config -hello"));
 
     [Fact]
-    public async Task No_write_is_repeated_across_faults()
+    public async Task Connections_recover_and_no_command_is_repeated()
     {
         await using var server = await RedisProcess.StartAsync();
         await using var replica = await RedisProcess.StartAsync($"replicaof 127.0.0.1 {server.Endpoint.Port}");
@@ -63,6 +65,32 @@ public sealed class DemotionTests
         Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("user default on nopass ~* &* +@all -@dangerous")]
+    public async Task A_backplane_leaves_a_demoted_primary_without_a_failed_command(string config)
+    {
+        await using var next = await RedisProcess.StartAsync();
+        await using var server = await RedisProcess.StartAsync(config, "user admin on >secret +@all");
+        using var link = new Link(server.Endpoint);
+        await using var older = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        await using var admin = await ConnectionMultiplexer.ConnectAsync($"{server.Endpoint},user=admin,password=secret,allowAdmin=true");
+        await admin.GetServers()[0].ExecuteAsync("REPLICAOF", "127.0.0.1", next.Endpoint.Port);
+        await older.LogsAsync("is a replica");
+
+        link.Target = next.Endpoint;
+        await using var newer = await ClientApp.ConnectAsync(link.Address);
+        var channel = RedisChannel.Literal("news");
+        await newer.Client.GetSubscriber().SubscribeAsync(channel);
+
+        // Publish continuously, so that commands are in flight when the connection moves.
+        using var deadline = new CancellationTokenSource(Eventually.DefaultDeadline);
+        while (await older.Database.PublishAsync(channel, "item") == 0)
+        {
+            deadline.Token.ThrowIfCancellationRequested();
+        }
+    }
+
     private static async Task FollowAsync(ClientKind kind, bool startsDemoted, params string[] config)
     {
         await using var next = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
@@ -79,12 +107,9 @@ public sealed class DemotionTests
         link.Target = next.Endpoint;
 
         await writing;
-        if (kind != ClientKind.BeforeBuild)
-        {
-            // Replication would otherwise deliver messages to a subscription that hasn't moved.
-            await ClientApp.SendAsync(server, "REPLICAOF NO ONE");
-        }
 
+        // Replication would otherwise deliver messages to a subscription that hasn't moved.
+        await ClientApp.SendAsync(server, "REPLICAOF NO ONE");
         await receives();
     }
 }

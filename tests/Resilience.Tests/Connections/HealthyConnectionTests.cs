@@ -39,15 +39,20 @@ public sealed class HealthyConnectionTests
     public async Task Monitoring_stops_when_a_multiplexer_is_disposed_or_abandoned()
     {
         await using var server = await RedisProcess.StartAsync();
+        using var host = new ConnectionHost();
         var disposed = await ConnectionMultiplexer.ConnectAsync(server.Endpoint.ToString());
-        var monitoring = new ConnectionMonitor(ForwardingDefaults.Create()!, disposed).RunAsync();
+        var monitoring = new Watchdog(disposed, host).RunAsync();
         Assert.False(monitoring.IsCompleted);
         await disposed.DisposeAsync();
         await monitoring.WaitAsync(Eventually.DefaultDeadline);
         GC.KeepAlive(disposed);
 
-        var abandoned = await Task.Run(() => new WeakReference(
-            ConnectionMultiplexer.Connect(server.Endpoint.ToString(), options => options.Defaults = ForwardingDefaults.Create()!)));
+        var abandoned = await Task.Run(() =>
+        {
+            var multiplexer = ConnectionMultiplexer.Connect(server.Endpoint.ToString());
+            Assert.NotNull(host.Watch(multiplexer));
+            return new WeakReference(multiplexer);
+        });
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(700));
         await Eventually.Is(async () =>
         {

@@ -35,6 +35,9 @@ internal sealed class Link : IDisposable
 
     public TimeSpan HandshakeDelay { get; set; }
 
+    /// <summary>Gets or sets the delay of each reply.</summary>
+    public TimeSpan Latency { get; set; }
+
     /// <summary>Gets or sets the transfer rate of replies.</summary>
     public double BytesPerSecond { get; set; } = double.MaxValue;
 
@@ -67,7 +70,7 @@ internal sealed class Link : IDisposable
             {
                 if (from == client || number > _silentThrough)
                 {
-                    await Task.Delay(TimeSpan.FromSeconds(count / BytesPerSecond));
+                    await Task.Delay(TimeSpan.FromSeconds(count / BytesPerSecond) + (from == server ? Latency : TimeSpan.Zero));
                     await to.SendAsync(buffer.AsMemory(0, count));
                 }
             }

@@ -1,4 +1,3 @@
-using StackExchange.Redis;
 using TestServers;
 
 namespace Resilience.Tests.Connections;
@@ -6,13 +5,13 @@ namespace Resilience.Tests.Connections;
 public sealed class OutageTests
 {
     [Fact]
-    public async Task Commands_wait_through_a_blip_and_fail_fast_in_an_outage()
+    public async Task Commands_fail_fast_only_in_an_outage_and_only_if_the_app_asks()
     {
         await using var server = await RedisProcess.StartAsync();
         using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
-        await using var patient = await ClientApp.ConnectAsync(link.Address, configure: o => o.BacklogPolicy = BacklogPolicy.Default);
-        await using var library = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        await using var app = await ClientApp.ConnectAsync(link.Address, failsFast: true);
+        await using var patient = await ClientApp.ConnectAsync(link.Address);
+        await using var library = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild, failsFast: true);
         var receives = await app.SubscribeAsync();
         link.Rejects = true;
         link.Reset();
@@ -36,7 +35,7 @@ public sealed class OutageTests
     {
         await using var server = await RedisProcess.StartAsync();
         using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync($"{link.Address},syncTimeout=1000");
+        await using var app = await ClientApp.ConnectAsync($"{link.Address},syncTimeout=1000", failsFast: true);
 
         link.Rejects = true;
         link.Reset();
@@ -51,7 +50,7 @@ public sealed class OutageTests
         await using var server = await RedisProcess.StartAsync();
         using var link = new Link(server.Endpoint) { Rejects = true };
         await using var app = await ClientApp.ConnectAsync(
-            $"{link.Address},abortConnect=false,connectRetry=1,connectTimeout=1000", ClientKind.BeforeBuild);
+            $"{link.Address},abortConnect=false,connectRetry=1,connectTimeout=1000", ClientKind.BeforeBuild, failsFast: true);
 
         var subscribing = app.SubscribeAsync();
         link.Rejects = false;
@@ -64,7 +63,7 @@ public sealed class OutageTests
     {
         await using var server = await RedisProcess.StartAsync();
         using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var app = await ClientApp.ConnectAsync($"{link.Address},syncTimeout=2000", failsFast: true);
 
         link.Silence(newConnections: true);
         await app.LogsAsync("unresponsive");

@@ -35,7 +35,7 @@ public sealed class SlowCommandTests
         await using var server = await RedisProcess.StartAsync("enable-debug-command yes");
         await using var app = await ClientApp.ConnectAsync($"{server.Endpoint},allowAdmin=true");
 
-        await Task.WhenAny(app.Database.ExecuteAsync("DEBUG", "SLEEP", 6.5));
+        await Task.WhenAny(app.Database.ExecuteAsync("DEBUG", "SLEEP", 11));
         await app.WritesAsync();
 
         Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);

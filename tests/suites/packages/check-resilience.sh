@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a .NET 8 worker with the resilience package and the oldest supported dependencies, while its Redis server stops and restarts.
+# Runs a trimmed .NET 8 worker with the resilience package and the oldest supported dependencies, while its Redis stops and restarts.
 #   check-resilience.sh DIRECTORY FEED VERSION PORT
 set -euo pipefail
 mkdir -p "$1"
@@ -11,7 +11,7 @@ cat >Worker.csproj <<PROJECT
   <PropertyGroup>
     <TargetFramework>net8.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
-    <SelfContained>true</SelfContained>
+    <PublishTrimmed>true</PublishTrimmed>
     <RestoreAdditionalProjectSources>$2</RestoreAdditionalProjectSources>
   </PropertyGroup>
   <ItemGroup>
@@ -27,7 +27,8 @@ using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 
-var builder = Host.CreateApplicationBuilder(["--environment=Development", "--RedisResilience:DeferInvalidations=true"]);
+var builder = Host.CreateApplicationBuilder(
+    ["--environment=Development", "--RedisResilience:DeferInvalidations=true", "--RedisResilience:DisposableCaches:0=HybridCache"]);
 builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add("item:"));
 builder.Services.AddStackExchangeRedisCache(options => options.Configuration = $"127.0.0.1:{args[0]}")
     .AddStackExchangeRedisOutputCache(options => options.Configuration = $"127.0.0.1:{args[0]}").AddHybridCache();
@@ -40,11 +41,13 @@ try
     await UntilAsync(async () =>
     {
         await cache.SetAsync("item:1", [1]);
-        await hybrid.SetAsync("hybrid", 1);
+        await hybrid.SetAsync("hybrid", "1");
         await output.SetAsync("page", [1], ["tag"], TimeSpan.FromHours(1), default);
         return CountEntries() == "3";
     });
 
+    // The watchdog's probes show that trimming has kept the members that it needs.
+    await UntilAsync(() => Task.FromResult(Send("info commandstats").Contains("cmdstat_role")));
     Send("shutdown save");
     await redis.WaitForExitAsync();
     await UntilAsync(async () => await cache.GetAsync("item:1") is null && await output.GetAsync("page", default) is null);
@@ -82,4 +85,5 @@ static async Task UntilAsync(Func<Task<bool>> condition)
     }
 }
 CODE
-dotnet run --configuration Release -- "$4"
+dotnet publish --output published --verbosity quiet
+published/Worker "$4"

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+
+namespace RedisTopologies.Resilience.Caches;
+
+/// <summary>Ends the waits for one cache's slow operations. One loop serves all of them, because a timer for each call is costly.</summary>
+/// <remarks>Time is counted in iterations, so that a paused or starved process doesn't blame Redis for its own delay.</remarks>
+/// <param name="timeout">How long an operation can take.</param>
+/// <param name="isReceiving">Returns whether replies are still arriving from a key's server, which extends the wait.</param>
+internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
+{
+    /// <summary>The longest interval between checks, which limits how late a timeout or a cancellation is noticed.</summary>
+    private static readonly TimeSpan MaxTick = TimeSpan.FromMilliseconds(50);
+
+    private readonly TimeSpan _tick = timeout < MaxTick ? timeout : MaxTick;
+    private readonly ConcurrentQueue<Wait> _waits = [];
+    private int _isRunning;
+
+    /// <summary>Waits until an operation completes, it times out, or the token is canceled. Never throws.</summary>
+    /// <remarks>The key is null if the operation uses several servers. Its wait is then never extended.</remarks>
+    public Wait WaitAsync(Task operation, string? key, CancellationToken token) => new(this, operation, key, token);
+
+    private async Task RunAsync()
+    {
+        do
+        {
+            await Task.Delay(_tick).ConfigureAwait(false);
+
+            // Timers run ahead of queued work. If the thread pool is busy, let the replies that have arrived be processed first.
+            await Task.Yield();
+            for (var count = _waits.Count; count > 0 && _waits.TryDequeue(out var wait); count--)
+            {
+                wait.Check();
+            }
+
+            Interlocked.Exchange(ref _isRunning, 0);
+        }
+        while (!_waits.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0);
+    }
+
+    private bool HasExpired(TimeSpan age, string? key) => age > timeout && (key is null || !isReceiving(key));
+
+    /// <summary>An awaitable that resumes its caller when the operation completes or the loop gives up on it.</summary>
+    internal sealed class Wait(Timeouts owner, Task operation, string? key, CancellationToken token) : ICriticalNotifyCompletion
+    {
+        private Task _operation = operation;
+        private Action? _continuation;
+        private TimeSpan _age;
+
+        public bool IsCompleted => _operation.IsCompleted;
+
+        public Wait GetAwaiter() => this;
+
+        public void GetResult()
+        {
+        }
+
+        public void OnCompleted(Action continuation) => UnsafeOnCompleted(continuation);
+
+        public void UnsafeOnCompleted(Action continuation)
+        {
+            _continuation = continuation;
+            owner._waits.Enqueue(this);
+            if (Volatile.Read(ref owner._isRunning) == 0 && Interlocked.Exchange(ref owner._isRunning, 1) == 0)
+            {
+                Background.Run(owner.RunAsync);
+            }
+
+            _operation.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(OnOperationCompleted);
+        }
+
+        public void Check()
+        {
+            _age += owner._tick;
+            if (_continuation is not null && (token.IsCancellationRequested || owner.HasExpired(_age, key)))
+            {
+                ThreadPool.UnsafeQueueUserWorkItem(static wait => wait.Resume(), this, preferLocal: false);
+            }
+            else if (_continuation is not null)
+            {
+                owner._waits.Enqueue(this);
+            }
+        }
+
+        private void OnOperationCompleted()
+        {
+            // Observe a late failure, and release the result, which the queue would keep alive.
+            (_, _operation) = (_operation.Exception, Task.CompletedTask);
+            Resume();
+        }
+
+        private void Resume() => Interlocked.Exchange(ref _continuation, null)?.Invoke();
+    }
+}

@@ -1,0 +1,81 @@
+using System.Net.Sockets;
+using System.Reflection;
+using StackExchange.Redis;
+
+namespace RedisTopologies.Resilience.Connections;
+
+/// <summary>Provides the members of StackExchange.Redis that recovery needs and that aren't public.</summary>
+/// <remarks>Each lookup names its type and member literally, so that trimming and native AOT keep them.</remarks>
+internal static class ClientInternals
+{
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const string RedisServer = "StackExchange.Redis.RedisServer, StackExchange.Redis";
+    private const string ServerEndPoint = "StackExchange.Redis.ServerEndPoint, StackExchange.Redis";
+    private const string PhysicalBridge = "StackExchange.Redis.PhysicalBridge, StackExchange.Redis";
+    private const string PhysicalConnection = "StackExchange.Redis.PhysicalConnection, StackExchange.Redis";
+
+    private static readonly PropertyInfo? RawConfig = typeof(ConnectionMultiplexer).GetProperty("RawConfig", Any);
+    private static readonly PropertyInfo? Disposed = typeof(ConnectionMultiplexer).GetProperty("IsDisposed", Any);
+    private static readonly PropertyInfo? AuthException = typeof(ConnectionMultiplexer).GetProperty("AuthException", Any);
+    private static readonly FieldInfo? RetryPolicy = typeof(ConfigurationOptions).GetField("reconnectRetryPolicy", Any);
+    private static readonly FieldInfo? Server = Type.GetType(RedisServer)?.GetField("server", Any);
+    private static readonly FieldInfo? Interactive = Type.GetType(ServerEndPoint)?.GetField("interactive", Any);
+    private static readonly FieldInfo? Subscription = Type.GetType(ServerEndPoint)?.GetField("subscription", Any);
+    private static readonly FieldInfo? Physical = Type.GetType(PhysicalBridge)?.GetField("physical", Any);
+    private static readonly MethodInfo? TryConnect = Type.GetType(PhysicalBridge)?.GetMethod("TryConnect", Any);
+    private static readonly MethodInfo? KeepAlive = Type.GetType(PhysicalBridge)?.GetMethod("KeepAlive", Any);
+    private static readonly MethodInfo? OnDisconnected = Type.GetType(PhysicalBridge)?.GetMethod("OnDisconnected", Any);
+    private static readonly MethodInfo? CountAwaiting = Type.GetType(PhysicalConnection)?.GetMethod("GetSentAwaitingResponseCount", Any);
+    private static readonly FieldInfo? SocketField = Type.GetType(PhysicalConnection)?.GetField("_socket", Any);
+    private static readonly FieldInfo? LastReadField = Type.GetType(PhysicalConnection)?.GetField("lastReadTickCount", Any);
+
+    /// <summary>Gets whether this version of the client has all of the members. If it doesn't, no other member can be used.</summary>
+    public static bool AreAvailable { get; } = Array.TrueForAll<MemberInfo?>(
+        [
+            RawConfig, Disposed, AuthException, RetryPolicy, Server, Interactive, Subscription, Physical, TryConnect, KeepAlive,
+            OnDisconnected, CountAwaiting, SocketField, LastReadField,
+        ],
+        member => member is not null);
+
+    /// <summary>Returns the multiplexer's live options.</summary>
+    public static ConfigurationOptions GetOptions(ConnectionMultiplexer client) => (ConfigurationOptions)RawConfig!.GetValue(client)!;
+
+    public static bool IsDisposed(ConnectionMultiplexer client) => Disposed!.GetValue(client) is true;
+
+    /// <summary>Returns the first error that the client attributed to its credentials or to TLS.</summary>
+    public static Exception? GetAuthenticationError(ConnectionMultiplexer client) => (Exception?)AuthException!.GetValue(client);
+
+    /// <summary>Returns whether the app has chosen a retry policy. The public property would create and store a default one.</summary>
+    public static bool HasRetryPolicy(ConfigurationOptions options) =>
+        (RetryPolicy!.GetValue(options) ?? options.Defaults.ReconnectRetryPolicy) is not null;
+
+    /// <summary>Returns one of a server's two connections, or null if the client hasn't needed it.</summary>
+    public static Bridge? GetBridge(IServer server, ConnectionType type) =>
+        (type == ConnectionType.Interactive ? Interactive : Subscription)!.GetValue(Server!.GetValue(server)) is { } bridge
+            ? new(bridge)
+            : null;
+
+    /// <summary>A logical connection, which outlives its sockets.</summary>
+    internal readonly record struct Bridge(object Instance)
+    {
+        public Socket? Socket => Physical!.GetValue(Instance) is { } connection ? (Socket?)SocketField!.GetValue(connection) : null;
+
+        /// <summary>Gets the <see cref="Environment.TickCount"/> at which bytes last arrived, or null if there's no socket.</summary>
+        public int? LastRead => Physical!.GetValue(Instance) is { } connection ? (int?)LastReadField!.GetValue(connection) : null;
+
+        /// <summary>Starts a connection attempt, unless the bridge is connected or already connecting.</summary>
+        public void Connect() => TryConnect!.Invoke(Instance, [null]);
+
+        /// <summary>Sends the client's own keep-alive command. The public API can't choose a subscription connection.</summary>
+        public void Ping() => KeepAlive!.Invoke(Instance, [true]);
+
+        /// <summary>Sends new commands on a new socket. The current one stays open, and still receives its replies.</summary>
+        /// <returns>A function that counts the replies that the old socket is waiting for.</returns>
+        public Func<int> Detach()
+        {
+            var connection = Physical!.GetValue(Instance);
+            OnDisconnected!.Invoke(Instance, [ConnectionFailureType.SocketClosed, connection, null, null]);
+            return () => connection is null ? 0 : (int)CountAwaiting!.Invoke(connection, parameters: null)!;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace RedisTopologies.Resilience.Connections;
+
+/// <summary>Repeats an action while a condition holds, less often the longer it has held. It's advanced once in each tick.</summary>
+/// <param name="minSeconds">The first interval between two repetitions.</param>
+/// <param name="maxSeconds">The longest interval.</param>
+internal sealed class Schedule(double minSeconds, double maxSeconds)
+{
+    /// <summary>The interval of a watchdog, which limits how soon it can react.</summary>
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The ratio of a fault's age to the interval. An interval of half a second starts to grow after 30 seconds.</summary>
+    private const int AgeToInterval = 60;
+
+    private TimeSpan _age, _next;
+
+    /// <summary>Returns whether the action is due in this tick.</summary>
+    public bool IsDue(bool condition)
+    {
+        (_age, _next) = condition ? (_age + Tick, _next) : (TimeSpan.Zero, TimeSpan.Zero);
+        if (!condition || _age < _next)
+        {
+            return false;
+        }
+
+        _next = _age + TimeSpan.FromSeconds(Math.Clamp(_age.TotalSeconds / AgeToInterval, minSeconds, maxSeconds));
+        return true;
+    }
+}

@@ -1,0 +1,46 @@
+using Microsoft.Extensions.Caching.Distributed;
+using RedisLib.Administration;
+using Resilience.Tests.Connections;
+using StackExchange.Redis;
+using TestServers;
+
+namespace Resilience.Tests.Caches;
+
+public sealed class ProgressTests
+{
+    [Theory]
+    [InlineData(1, 8_000_000)]
+    [InlineData(400, 20_000)]
+    public async Task Replies_that_keep_arriving_are_not_a_fault(int reads, int bytes)
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var link = new Link(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(
+            $"{link.Address},syncTimeout=60000", options => options.CacheTimeout = TimeSpan.FromSeconds(1.5));
+        await app.Cache.SetAsync(CacheApp.Key, new byte[bytes]);
+
+        // The transfer takes four seconds.
+        link.BytesPerSecond = 2_000_000;
+        var values = await Task.WhenAll(Enumerable.Range(0, reads).Select(_ => app.Cache.GetAsync(CacheApp.Key)));
+
+        Assert.All(values, value => Assert.Equal(bytes, value?.Length));
+    }
+
+    [Fact]
+    public async Task One_frozen_shard_does_not_bypass_the_others()
+    {
+        await using var servers = await ClusterServers.StartAsync(
+            new RedisProcessOptions { ConfigLines = ["cluster-require-full-coverage no"] }, replicasPerMaster: 0);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        using var app = await CacheApp.StartAsync(servers.DataNodes[0].Endpoint, options => options.CacheTimeout = TimeSpan.FromSeconds(1));
+        string[] keys = ["item:{a}", "item:{b}"];
+        await Task.WhenAll(keys.Select(key => app.FillAsync(Api.Async, "kept", key)));
+        var frozen = await app.Get<IConnectionMultiplexer>().GetDatabase().IdentifyEndpointAsync(keys[0]);
+
+        servers.DataNodes.Single(node => $"{node.Endpoint}" == $"{frozen}").Pause();
+        await Eventually.Is(() => app.Cache.GetAsync(keys[0]).IsCompleted);
+
+        Assert.Equal("kept", await app.Cache.GetStringAsync(keys[1]));
+    }
+}
