@@ -7,6 +7,7 @@ builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 
 if (builder.Configuration.GetValue<bool>("Resilience"))
 {
+    // Output caching needs no declaration. For HybridCache or IDistributedCache, also set CacheKeyPrefixes.
     builder.AddRedisResilience();
 }
 

@@ -7,7 +7,8 @@ internal static class ResilienceFix
     public const string Alternative = "The following alternative doesn't need the package.";
 
     private const string Call = "builder.AddRedisResilience()";
-    private const string Prefixes = "For IDistributedCache, list the prefixes of the keys that are only a cache in CacheKeyPrefixes.";
+    private const string Prefixes = "For HybridCache and IDistributedCache, list the prefixes of the keys that the app can load again in "
+        + "CacheKeyPrefixes. Leave out state, such as sign-ins, one-time codes, and revoked tokens.";
 
     /// <summary>The longest recovery from silence to expect with the package. It may not improve on a faster one.</summary>
     private const int MaxSilenceSeconds = 15;
@@ -36,7 +37,7 @@ internal static class ResilienceFix
         var hasEntries = app.Features.HasFlag(AppFeatures.DistributedCache) && !app.Features.HasFlag(AppFeatures.FusionCache);
         var isCacheAffected = affected.Count > 0 && (hasEntries || app.Features.HasFlag(AppFeatures.OutputCache));
         var prefixes = isCacheAffected && hasEntries ? $" {Prefixes}" : null;
-        var benefits = (isCacheAffected ? $" Output caching and HybridCache then treat a slow or absent Redis as a miss.{prefixes}" : null)
+        var benefits = (isCacheAffected ? $" Output caching and declared keys then treat a slow or absent Redis as a miss.{prefixes}" : null)
             + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name && one.Seconds > MaxSilenceSeconds)
                 ? " A silent connection is usually replaced within seconds."
                 : null)
@@ -46,8 +47,8 @@ internal static class ResilienceFix
         return FindClient(app) is null || benefits.Length == 0 ? null
             : app.Features.HasFlag(AppFeatures.Resilience)
                 ? $"{name} already references {Package}. Check that it calls {Call}.{prefixes} Each cache call can take up to "
-                    + "CacheTimeout, and invalidations fail unless you set DeferInvalidations. Sessions, locks, and direct commands "
-                    + "still need Redis."
+                    + "CacheTimeout, and updates and removals fail unless you set DeferInvalidations. Sessions, locks, and direct "
+                    + "commands still need Redis."
             : $"{Install(app, name)}{benefits} Sessions, locks, and direct commands still need Redis.";
     }
 

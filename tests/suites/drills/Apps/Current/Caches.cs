@@ -65,7 +65,8 @@ internal sealed class HybridCacheApp : DistributedCacheApp
 
     // The process ID keeps a restarted app from finding the entries of its predecessor, in which case it wouldn't write.
     protected override void Map(WebApplication app) => app.MapGet("/", async (HybridCache cache) =>
-        await cache.GetOrCreateAsync($"price:{Environment.ProcessId}:{Next() / 2}", _ => ValueTask.FromResult("ok"), tags: ["prices"]));
+        await cache.GetOrCreateAsync(
+            $"{CachePrefix}{Environment.ProcessId}:{Next() / 2}", _ => ValueTask.FromResult("ok"), tags: ["prices"]));
 }
 
 /// <summary>Updates an entry in FusionCache. A second cache, which represents another instance of the app, reads it.</summary>

@@ -6,7 +6,11 @@ internal abstract partial class SampleApp
     {
         if (HasFix("resilience"))
         {
-            builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(CachePrefix));
+            builder.AddRedisResilience(options =>
+            {
+                options.CacheKeyPrefixes.Add(CachePrefix);
+                options.DeferInvalidations = true;
+            });
         }
     }
 }
