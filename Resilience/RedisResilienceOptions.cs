@@ -9,7 +9,7 @@ public sealed class RedisResilienceOptions
     /// Gets the prefixes of the <c>HybridCache</c> and <c>IDistributedCache</c> keys that are disposable. For these keys, a slow or
     /// unavailable Redis counts as a miss. Name only data that the app can load again. Output caching needs no declaration.
     /// </summary>
-    /// <remarks>Prefixes are case-sensitive, and don't include the cache's <c>InstanceName</c>.</remarks>
+    /// <remarks>Prefixes also declare <c>HybridCache</c> tags. They're case-sensitive, and exclude <c>InstanceName</c>.</remarks>
     public IList<string> CacheKeyPrefixes { get; } = [];
 
     /// <summary>

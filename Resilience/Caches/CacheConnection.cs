@@ -16,36 +16,36 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
     private Task _firstCall = Task.CompletedTask;
     private long _firstCallAt;
 
-    /// <summary>Gets whether the cache has its multiplexer.</summary>
-    public bool IsCreated => Current is not null;
+    /// <summary>Returns whether the cache has its multiplexer.</summary>
+    public bool IsCreated() => FindClient() is not null;
 
-    /// <summary>Gets whether any server is bypassed.</summary>
-    public bool HasBypass => Current?.Watchdog?.HasBypass is true;
+    /// <summary>Returns whether any server is bypassed.</summary>
+    public bool HasBypass() => FindClient()?.Watchdog?.HasBypass is true;
 
-    /// <summary>Gets the client. RedisCache can replace a multiplexer that has failed, so it's looked up again during a bypass.</summary>
-    private Client? Current => _client is { Watchdog: not { HasBypass: true } } client ? client : Find();
+    /// <summary>Returns the cache's database, and the name of a key in it. The cache must have its multiplexer.</summary>
+    public (IDatabase Database, RedisKey Key) Locate(string key) => (FindClient()!.Database, keyPrefix + key);
 
     /// <summary>Starts a call. Creating the multiplexer can block, so calls run on other threads until that's done.</summary>
-    public Task Start(Func<Task> call) => IsCreated ? call() : Detach(call);
+    public Task Start(Func<Task> call) => IsCreated() ? call() : Detach(call);
 
     /// <inheritdoc cref="Start(Func{Task})"/>
-    public Task<byte[]?> Start(Func<string, Task<byte[]?>> read, string key) => IsCreated ? read(key) : DetachAsync(read, key);
+    public Task<byte[]?> Start(Func<string, Task<byte[]?>> read, string key) => IsCreated() ? read(key) : DetachAsync(read, key);
 
     /// <summary>Returns whether a key's server is bypassed, or the first connection has already taken longer than a timeout.</summary>
-    public bool IsBypassed(string key, TimeSpan timeout) => IsCreated
-        ? HasBypass && IsRedisKeyBypassed(keyPrefix + key)
+    public bool IsBypassed(string key, TimeSpan timeout) => IsCreated()
+        ? HasBypass() && IsRedisKeyBypassed(keyPrefix + key)
         : !_firstCall.IsCompleted && Stopwatch.GetElapsedTime(_firstCallAt) > timeout;
 
     /// <summary>Returns whether the server of a key that already has its prefix is bypassed.</summary>
-    public bool IsRedisKeyBypassed(string key) => Current?.Watchdog is { HasBypass: true } watchdog && watchdog.IsBypassed(key);
+    public bool IsRedisKeyBypassed(string key) => FindClient()?.Watchdog is { HasBypass: true } watchdog && watchdog.IsBypassed(key);
 
     /// <summary>Returns whether replies are arriving from a key's server, which means that a late one is only queued.</summary>
-    public bool IsReceiving(string key, TimeSpan period) => Current?.Watchdog?.IsReceiving(keyPrefix + key, period) is true;
+    public bool IsReceiving(string key, TimeSpan period) => FindClient()?.Watchdog?.IsReceiving(keyPrefix + key, period) is true;
 
     /// <summary>Waits while the client fails fast, for as long as the client would otherwise have queued a command.</summary>
     public async Task WaitOutFailFastAsync()
     {
-        for (var waited = TimeSpan.Zero; Current?.Watchdog is { FailsFast: true } watchdog && waited < watchdog.CommandTimeout;)
+        for (var waited = TimeSpan.Zero; FindClient()?.Watchdog is { FailsFast: true } watchdog && waited < watchdog.CommandTimeout;)
         {
             await Task.Delay(PollInterval).ConfigureAwait(false);
             waited += PollInterval;
@@ -71,11 +71,10 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
         return value;
     }
 
-    private Client? Find()
-    {
-        var (database, client) = (getDatabase(), _client);
-        return database is null || database == client?.Database ? client : _client = new(database, host?.Watch(database.Multiplexer));
-    }
+    /// <summary>Returns the cache's client, and has it watched. RedisCache can replace a multiplexer that keeps failing.</summary>
+    private Client? FindClient() => _client is { Watchdog: not { IsStopped: true } } known ? known
+        : getDatabase() is { } database ? _client = new(database, host?.Watch(database.Multiplexer))
+        : null;
 
     private sealed record Client(IDatabase Database, Watchdog? Watchdog);
 }

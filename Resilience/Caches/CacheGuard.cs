@@ -22,6 +22,8 @@ internal sealed class CacheGuard(
 
     public int PendingCount => _invalidations.Queue.Count;
 
+    public bool HasPendingWork => PendingCount + _comparisons.Queue.Count > 0;
+
     /// <summary>Reads an entry. Returns null if Redis is slow or unavailable, or if the entry might be stale.</summary>
     /// <param name="key">The key.</param>
     /// <param name="read">Sends the read.</param>
@@ -31,15 +33,17 @@ internal sealed class CacheGuard(
     {
         token.ThrowIfCancellationRequested();
         var reason = IsBypassed(key) ? "unavailable" : MightBeStale(key) ? "invalidation" : null;
+        Task<byte[]?>? operation = null;
         if (reason is null)
         {
-            var operation = Connection.Start(read, key);
+            operation = Connection.Start(read, key);
             await _timeouts.WaitAsync(operation, key, token);
             reason = !Succeeded(operation, token) ? operation.IsCompleted ? "error" : "timeout"
                 : MightBeStale(key) ? "invalidation"
                 : null;
             if (reason is null && await operation.ConfigureAwait(false) is { } value)
             {
+                Misses.Take(key, all: true);
                 return value;
             }
         }
@@ -51,23 +55,24 @@ internal sealed class CacheGuard(
 
         if (isLookup)
         {
-            Misses.Add(key, reason is null or "invalidation" ? Miss.Real : Miss.Simulated);
+            Misses.Add(key, operation is { IsCompleted: false } ? operation : Task.CompletedTask);
         }
 
         return null;
     }
 
-    /// <summary>Stores a value that the app has just loaded. It's skipped if Redis didn't answer the read, and is never repeated.</summary>
+    /// <summary>Stores a value that the app has just loaded. It's skipped if Redis hasn't answered the read, and is never repeated.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="miss">The outcome of the read.</param>
+    /// <param name="miss">The miss that preceded the write, if any.</param>
     /// <param name="write">Sends the write.</param>
     /// <param name="onUnwritten">Is called if the value isn't known to be stored. It receives whether the write was sent.</param>
     /// <param name="hasTags">Whether the write also changes other keys.</param>
     /// <param name="token">Cancels the wait.</param>
-    public async Task FillAsync(string key, Miss miss, Func<Task> write, Action<bool> onUnwritten, bool hasTags, CancellationToken token)
+    public async Task FillAsync(
+        string key, Miss? miss, Func<Task> write, Action<bool> onUnwritten, bool hasTags, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        if (miss == Miss.Simulated || IsBypassed(key))
+        if (miss is { Read.IsCompleted: false } || IsBypassed(key))
         {
             onUnwritten(false);
             return;
@@ -84,6 +89,7 @@ internal sealed class CacheGuard(
             {
                 await Connection.Start(write).ConfigureAwait(false);
                 _quarantine.Release(key, generation);
+                Misses.Take(key, all: true);
             }
             catch (Exception exception) when (!exception.IsAppError())
             {
@@ -97,7 +103,7 @@ internal sealed class CacheGuard(
     public async Task UpdateAsync(Func<Task> write, Invalidation deletion, CancellationToken token)
     {
         var generation = _quarantine.Generation;
-        if (await ChangeAsync(write, deletion, ticket: null, Defers, token).ConfigureAwait(false))
+        if (await ChangeAsync(write, deletion, ticket: null, token).ConfigureAwait(false))
         {
             _quarantine.Release(deletion.Name, generation);
         }
@@ -108,8 +114,11 @@ internal sealed class CacheGuard(
     /// A key is queued before it's removed, so that HybridCache can't copy the old value back into memory in the meantime. A tag is queued
     /// only if its eviction is slow or fails, because a queued tag makes every output cache read a miss.
     /// </remarks>
-    public Task InvalidateAsync(Func<Task> send, Invalidation invalidation, bool defers, CancellationToken token) =>
-        ChangeAsync(send, invalidation, invalidation.IsTag ? null : _invalidations.Queue.TryAdd(invalidation), defers, token);
+    public Task InvalidateAsync(Func<Task> send, Invalidation invalidation, CancellationToken token) =>
+        ChangeAsync(send, invalidation, invalidation.IsTag ? null : _invalidations.Queue.TryAdd(invalidation), token);
+
+    /// <summary>Waits for work on several keys for at most the cache timeout.</summary>
+    public Timeouts.Wait WaitBrieflyAsync(Task operation) => _timeouts.WaitAsync(operation, key: null, CancellationToken.None);
 
     /// <summary>Queues an invalidation that no caller waits for.</summary>
     public void Enqueue(Invalidation invalidation) => _ = TrackAsync(_invalidations.Queue.TryAdd(invalidation), Task.CompletedTask, false);
@@ -123,19 +132,19 @@ internal sealed class CacheGuard(
         }
     }
 
-    /// <summary>Sends an update or a removal, and returns whether it succeeded in time. A ticket means that success invalidates.</summary>
-    private async Task<bool> ChangeAsync(
-        Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, bool defers, CancellationToken token)
+    /// <summary>Sends an update or a removal, and returns whether it succeeded in time.</summary>
+    /// <remarks>A key's removal already has a ticket. Other changes get one only if they're slow or fail.</remarks>
+    private async Task<bool> ChangeAsync(Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, CancellationToken token)
     {
         var (key, invalidates) = (invalidation.Name, ticket is not null);
-        if (defers && IsBypassed(key) && (ticket ??= _invalidations.Queue.TryAdd(invalidation)) is { } unsent)
+        if (Defers && IsBypassed(key) && (ticket ??= _invalidations.Queue.TryAdd(invalidation)) is { } unsent)
         {
             _invalidations.End(unsent, invalidated: false);
             return false;
         }
 
         var operation = Connection.Start(send);
-        if (defers)
+        if (Defers)
         {
             await _timeouts.WaitAsync(operation, invalidation.IsTag ? null : key, token);
         }
@@ -144,14 +153,14 @@ internal sealed class CacheGuard(
             await operation.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        // Always replay what's queued after it was sent. A late update might have overwritten a newer value.
+        // A change that succeeds late is still followed by its invalidation. A late update might have overwritten a newer value.
         if (invalidates || !(operation.IsCompletedSuccessfully || operation.HasAppError()))
         {
             _ = TrackAsync(ticket ??= _invalidations.Queue.TryAdd(invalidation), operation, invalidates);
         }
 
         var succeeded = Succeeded(operation, token);
-        if (!succeeded && (!defers || ticket is null))
+        if (!succeeded && (!Defers || ticket is null))
         {
             await operation.WaitAsync(token).ConfigureAwait(false);
         }
@@ -163,7 +172,7 @@ internal sealed class CacheGuard(
 
     private bool IsBypassed(string key)
     {
-        Telemetry.SetBypassed(Connection.HasBypass);
+        Telemetry.SetBypassed(Connection.HasBypass());
         return Connection.IsBypassed(key, options.CacheTimeout);
     }
 
@@ -182,7 +191,7 @@ internal sealed class CacheGuard(
         }
 
         // The first connection often takes longer than the timeout, which isn't worth a warning.
-        if (operation.IsCompleted || Connection.IsCreated)
+        if (operation.IsCompleted || Connection.IsCreated())
         {
             Telemetry.Failed(operation.Exception?.InnerException);
         }

@@ -82,10 +82,10 @@ internal sealed class CacheGuards(
         Dispose();
     }
 
-    /// <summary>Waits until no invalidation is pending, or the token is canceled.</summary>
+    /// <summary>Waits until no invalidation or comparison is pending, or the token is canceled.</summary>
     public async Task DrainAsync(CancellationToken deadline)
     {
-        while (!deadline.IsCancellationRequested && _guards.Values.Any(guard => guard.PendingCount > 0))
+        while (!deadline.IsCancellationRequested && _guards.Values.Any(guard => guard.HasPendingWork))
         {
             await Task.Delay(DrainInterval, CancellationToken.None).ConfigureAwait(false);
         }

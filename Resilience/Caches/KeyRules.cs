@@ -1,6 +1,6 @@
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Applies the app's declarations to the keys of one cache.</summary>
+/// <summary>Applies the app's declarations to the keys and HybridCache tags of one cache.</summary>
 /// <param name="options">The declarations.</param>
 /// <param name="isWholeCache">Whether the app has declared the whole cache disposable.</param>
 /// <param name="hasSessions">Whether the app uses ASP.NET Core session state, whose keys are GUIDs.</param>
@@ -20,9 +20,6 @@ internal sealed class KeyRules(RedisResilienceOptions options, bool isWholeCache
     public bool IsDisposable(string? key) => key is not null && !IsMarker(key) && (HasPrefix(key)
         ? !IsGuid(key)
         : isWholeCache && !(hasSessions && IsGuid(key)) && !HasStateWord(key));
-
-    /// <summary>Returns whether a failed removal of a tag is replayed. The entries that have a tag are unknown.</summary>
-    public bool IsReplayedTag(string? tag) => DeclaresAnything && tag is not null && (HasPrefix(tag) || !HasStateWord(tag));
 
     private static bool IsGuid(string key) => key.Length == 36 && Guid.TryParseExact(key, "D", out _);
 

@@ -2,20 +2,13 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>What a request found when it last read a key.</summary>
-internal enum Miss
-{
-    /// <summary>The request hasn't missed the key, so its write is an update.</summary>
-    None,
-
-    /// <summary>The key was absent or known to be stale.</summary>
-    Real,
-
-    /// <summary>Redis was slow or unavailable.</summary>
-    Simulated,
-}
+/// <summary>A read that returned no value.</summary>
+/// <param name="Read">The read, which Redis might not have answered yet.</param>
+/// <param name="Fills">The number of writes that count as fills.</param>
+internal sealed record Miss(Task Read, int Fills);
 
 /// <summary>Distinguishes fills from updates. A fill is a request's first write of a key that it has just missed.</summary>
+/// <remarks>A request is identified by its trace. Callers without one can't be told apart, so each of their misses allows a fill.</remarks>
 internal sealed class RecentMisses
 {
     /// <summary>The number of misses in a generation. Two generations are kept, which limits the memory that unfilled misses use.</summary>
@@ -25,38 +18,41 @@ internal sealed class RecentMisses
     private const int GenerationMilliseconds = 30_000;
 
     private readonly object _gate = new();
-    private Dictionary<(string Key, string? Trace), (Miss Kind, int Count)> _current = [], _previous = [];
+    private Dictionary<(string Key, string? Trace), Miss> _current = [], _previous = [];
     private long _startedAt = Environment.TickCount64;
 
-    public void Add(string key, Miss kind)
+    /// <summary>Records a miss of the current request.</summary>
+    public void Add(string key, Task read)
     {
         lock (_gate)
         {
             Expire();
-            var id = (key, Activity.Current?.RootId);
-            _current[id] = (kind, _current.GetValueOrDefault(id).Count + 1);
+            var id = (key, Trace: Activity.Current?.RootId);
+            _previous.Remove(id);
+            _current[id] = new(read, id.Trace is null ? (_current.GetValueOrDefault(id)?.Fills ?? 0) + 1 : 1);
         }
     }
 
-    /// <summary>Returns the current request's miss of a key, if any, and forgets it.</summary>
-    public Miss Take(string key)
+    /// <summary>Removes and returns the current request's miss of a key. Returns null if its write is an update.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="all">Whether to forget the other misses of callers without a trace too, because the entry now exists.</param>
+    public Miss? Take(string key, bool all = false)
     {
         if (_current.Count + _previous.Count == 0)
         {
-            return Miss.None;
+            return null;
         }
 
         lock (_gate)
         {
             Expire();
             var id = (key, Activity.Current?.RootId);
-            var generation = _previous.ContainsKey(id) ? _previous : _current;
-            if (generation.Remove(id, out var miss) && miss.Count > 1)
+            if ((_current.Remove(id, out var miss) || _previous.Remove(id, out miss)) && miss.Fills > 1 && !all)
             {
-                generation[id] = (miss.Kind, miss.Count - 1);
+                _current[id] = miss with { Fills = miss.Fills - 1 };
             }
 
-            return miss.Kind;
+            return miss;
         }
     }
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Throws the failures that HybridCache hides in updates of disposable entries, and attempts all of their removals.</summary>
-internal class ResilientHybridCache(HybridCache inner, KeyRules keys) : HybridCache
+internal class ResilientHybridCache(HybridCache inner, KeyRules rules) : HybridCache
 {
     /// <summary>The number of removals in flight, so that a large batch doesn't delay other commands.</summary>
     private const int BatchSize = 500;
@@ -36,17 +36,15 @@ internal class ResilientHybridCache(HybridCache inner, KeyRules keys) : HybridCa
         inner.RemoveByTagAsync(tag, cancellationToken);
 
     public override ValueTask RemoveAsync(IEnumerable<string> keys, CancellationToken cancellationToken = default) =>
-        RemoveAllAsync(keys, Keys.IsDisposable, key => inner.RemoveAsync(key, cancellationToken).AsTask());
+        RemoveAllAsync(keys, key => inner.RemoveAsync(key, cancellationToken).AsTask());
 
     public override ValueTask RemoveByTagAsync(IEnumerable<string> tags, CancellationToken cancellationToken = default) =>
-        RemoveAllAsync(tags, Keys.IsReplayedTag, tag => inner.RemoveByTagAsync(tag, cancellationToken).AsTask());
+        RemoveAllAsync(tags, tag => inner.RemoveByTagAsync(tag, cancellationToken).AsTask());
 
-    private KeyRules Keys => keys;
-
-    /// <summary>Attempts every removal that can be replayed. The others run in order until one fails, as they do in HybridCache.</summary>
-    private static async ValueTask RemoveAllAsync(IEnumerable<string>? names, Func<string, bool> isReplayed, Func<string, Task> remove)
+    /// <summary>Attempts every disposable key or tag. The others run in order until one fails, as they do in HybridCache.</summary>
+    private async ValueTask RemoveAllAsync(IEnumerable<string>? names, Func<string, Task> remove)
     {
-        var (groups, result) = ((names ?? []).ToLookup(isReplayed), Task.CompletedTask);
+        var (groups, result) = ((names ?? []).ToLookup(rules.IsDisposable), Task.CompletedTask);
         foreach (var batch in groups[true].Chunk(BatchSize))
         {
             var removal = Task.WhenAll(batch.Select(remove));

@@ -54,16 +54,22 @@ internal sealed class ResilientOutputCache(OutputCacheIndex index, CacheGuard gu
     }
 
     /// <summary>Evicts a tag. Like Microsoft's store, it fails only if the tag can't be read. Rejected deletions are replayed.</summary>
-    public ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
+    public async ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(tag);
         var eviction = new Invalidation(tag, () => index.StartEvictionAsync(tag).Unwrap(), IsTag: true);
-        return new(guard.InvalidateAsync(EvictAsync, eviction, guard.Defers, cancellationToken));
+        var confirmation = Task.CompletedTask;
+        await guard.InvalidateAsync(StartAsync, eviction, cancellationToken).ConfigureAwait(false);
+        await guard.WaitBrieflyAsync(confirmation);
 
-        async Task EvictAsync()
+        async Task StartAsync() => confirmation = ConfirmAsync(await index.StartEvictionAsync(tag).ConfigureAwait(false));
+
+        async Task ConfirmAsync(Task deletions)
         {
-            var confirmation = await index.StartEvictionAsync(tag).ConfigureAwait(false);
-            await guard.InvalidateAsync(() => confirmation, eviction, defers: true, CancellationToken.None).ConfigureAwait(false);
+            if (!await deletions.SucceedsAsync().ConfigureAwait(false))
+            {
+                guard.Enqueue(eviction);
+            }
         }
     }
 

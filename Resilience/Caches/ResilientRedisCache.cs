@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
+using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Caches;
 
@@ -24,6 +25,9 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>The read of the marker that applies to all entries. HybridCache starts it once, and ignores it until it's done.</summary>
     private Task _wildcard = Task.CompletedTask;
 
+    /// <summary>Completes when that read has been handed to the inner cache. Without this class, it precedes all other reads.</summary>
+    private Task _wildcardStarted = Task.CompletedTask;
+
     public RedisCache Inner => inner;
 
     public KeyRules Keys => keys;
@@ -33,11 +37,8 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>Gets or sets whether the caller announces its updates, as <see cref="ResilientHybridCache"/> does.</summary>
     public bool KnowsUpdates { get; set; }
 
-    /// <summary>Gets whether a synchronous call can run on its own thread, where only the client's timeout applies.</summary>
-    private bool CanRunInline => !_hasThreadFailed && guard.Connection.IsCreated;
-
     byte[]? IDistributedCache.Get(string key) => keys.IsDisposable(key)
-        ? guard.ReadAsync(key, CanRunInline ? _readInline : _read, isLookup: true, default).GetAwaiter().GetResult()
+        ? guard.ReadAsync(key, CanRunInline() ? _readInline : _read, isLookup: true, default).GetAwaiter().GetResult()
         : Plain().Get(key);
 
     public new Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
@@ -54,7 +55,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     {
         if (keys.IsDisposable(key))
         {
-            WriteAsync(key, value, options, isInline: CanRunInline, default).GetAwaiter().GetResult();
+            WriteAsync(key, value, options, isInline: CanRunInline(), default).GetAwaiter().GetResult();
         }
         else
         {
@@ -67,7 +68,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
 
     public new Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
         keys.IsDisposable(key) ? WriteAsync(key, value, options, isInline: false, token)
-        : key is not null && KeyRules.IsMarker(key) && keys.IsReplayedTag(key[KeyRules.MarkerPrefix.Length..])
+        : key is not null && KeyRules.IsMarker(key) && keys.IsDisposable(key[KeyRules.MarkerPrefix.Length..])
             ? RemoveTagAsync(key, [.. value], options, token)
         : PlainAsync(() => inner.SetAsync(key!, value, options, token));
 
@@ -79,8 +80,8 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     {
         if (keys.IsDisposable(key))
         {
-            var send = CanRunInline ? () => RunInline(() => inner.Remove(key)) : Deletion(key).Replay;
-            guard.InvalidateAsync(send, Deletion(key), guard.Defers, default).GetAwaiter().GetResult();
+            var send = CanRunInline() ? () => RunInline(() => inner.Remove(key)) : Deletion(key).Replay;
+            guard.InvalidateAsync(send, Deletion(key), default).GetAwaiter().GetResult();
         }
         else
         {
@@ -89,14 +90,14 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     }
 
     Task IDistributedCache.RemoveAsync(string key, CancellationToken token) => keys.IsDisposable(key) && Deletion(key) is var deletion
-        ? guard.InvalidateAsync(deletion.Replay, deletion, guard.Defers, token)
+        ? guard.InvalidateAsync(deletion.Replay, deletion, token)
         : PlainAsync(() => inner.RemoveAsync(key, token));
 
     void IDistributedCache.Refresh(string key)
     {
         if (keys.IsDisposable(key))
         {
-            guard.ReadAsync(key, CanRunInline ? _ => RunInline(() => inner.Refresh(key)) : SendRefreshAsync, isLookup: false, default)
+            guard.ReadAsync(key, CanRunInline() ? _ => RunInline(() => inner.Refresh(key)) : SendRefreshAsync, isLookup: false, default)
                 .GetAwaiter().GetResult();
         }
         else
@@ -140,6 +141,9 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         }
     }
 
+    /// <summary>Returns whether a synchronous call can run on the caller's thread, where only the client's timeout applies.</summary>
+    private bool CanRunInline() => !_hasThreadFailed && guard.Connection.IsCreated();
+
     /// <summary>Returns the cache for a synchronous call on an undeclared key, which never fails fast.</summary>
     private RedisCache Plain()
     {
@@ -156,23 +160,27 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>Reads an undeclared key or a tag marker. The result is always Redis's own.</summary>
     private Task<byte[]?> GetPlainAsync(string key, CancellationToken token)
     {
-        if (!KeyRules.IsMarker(key ?? ""))
+        if (key is null || !KeyRules.IsMarker(key) || !keys.DeclaresAnything)
         {
-            return ReadAsync(key!);
+            return ReadAsync(_wildcardStarted);
         }
 
         // HybridCache reads markers for disposable entries too, so that must not block while the client first connects.
-        var read = keys.DeclaresAnything ? guard.Connection.Start(ReadAsync, key!) : ReadAsync(key!);
-        _wildcard = key == KeyRules.MarkerPrefix + "*" ? read : _wildcard;
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var read = guard.Connection.Start(_ =>
+        {
+            var pending = ReadAsync(Task.CompletedTask);
+            started.SetResult();
+            return pending;
+        }, key);
+        (_wildcard, _wildcardStarted) = key == KeyRules.MarkerPrefix + "*" ? (read, started.Task) : (_wildcard, _wildcardStarted);
         return read;
 
-        async Task<byte[]?> ReadAsync(string name)
+        async Task<byte[]?> ReadAsync(Task after)
         {
-            var wildcard = KeyRules.IsMarker(name ?? "") ? Task.CompletedTask : _wildcard;
+            await after.ConfigureAwait(false);
             await guard.Connection.WaitOutFailFastAsync().ConfigureAwait(false);
-            var value = await inner.GetAsync(name!, token).ConfigureAwait(false);
-            await wildcard.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return value;
+            return await inner.GetAsync(key!, token).ConfigureAwait(false);
         }
     }
 
@@ -193,14 +201,15 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         ArgumentNullException.ThrowIfNull(value);
         ArgumentNullException.ThrowIfNull(options);
         var update = ResilientHybridCache.FindUpdate(key);
-        var miss = update is null ? guard.Misses.Take(key) : Miss.None;
+        var miss = guard.Misses.Take(key);
+        var isFill = miss is not null && update is null;
 
         // Copy the value if the write can outlive this call.
-        var bytes = miss != Miss.None || guard.Defers || token.CanBeCanceled ? [.. value] : value;
+        var bytes = isFill || guard.Defers || token.CanBeCanceled ? [.. value] : value;
         Func<Task> write = isInline
             ? () => RunInline(() => inner.Set(key, bytes, options))
             : () => inner.SetAsync(key, bytes, options, CancellationToken.None);
-        if (miss != Miss.None)
+        if (isFill)
         {
             return guard.FillAsync(key, miss, write, _ => Compare(key, bytes), hasTags: false, token);
         }
@@ -228,16 +237,28 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>Writes the marker of a HybridCache tag. A replay has the original time, and never replaces a later one.</summary>
     private Task RemoveTagAsync(string key, byte[] marker, DistributedCacheEntryOptions options, CancellationToken token)
     {
-        return guard.InvalidateAsync(SendAsync, new(key, ReplayAsync), guard.Defers, token);
+        return guard.InvalidateAsync(SendAsync, new(key, ReplayAsync), token);
 
         Task SendAsync() => inner.SetAsync(key, marker, options, CancellationToken.None);
 
         async Task ReplayAsync()
         {
-            if (GetTime(await _read(key).ConfigureAwait(false)) < GetTime(marker))
+            var stored = await _read(key).ConfigureAwait(false);
+            if (GetTime(stored) >= GetTime(marker))
             {
-                await SendAsync().ConfigureAwait(false);
+                return;
             }
+
+            // RedisCache has no conditional write, so this writes its format directly.
+            var (database, name) = guard.Connection.Locate(key);
+            var transaction = database.CreateTransaction();
+            transaction.AddCondition(stored is null ? Condition.HashNotExists(name, "data") : Condition.HashEqual(name, "data", stored));
+            var write = Task.WhenAll(
+                transaction.HashSetAsync(name, [new("absexp", -1), new("sldexp", -1), new("data", marker)]),
+                transaction.KeyExpireAsync(name, options.AbsoluteExpirationRelativeToNow));
+
+            // The write is canceled if the marker has changed, and the replay is then repeated.
+            await Task.WhenAll(transaction.ExecuteAsync(), write).ConfigureAwait(false);
         }
 
         static long GetTime(byte[]? value) => BinaryPrimitives.TryReadInt64LittleEndian(value, out var ticks) ? ticks : 0;

@@ -10,7 +10,10 @@ internal static class AddressCheck
     /// <summary>The name of the temporary multiplexers, which get no watchdog.</summary>
     public const string ClientName = "redis-resilience-probe";
 
-    /// <summary>Connects with the app's settings. Returns whether the server is a primary, or null if it doesn't respond.</summary>
+    /// <summary>The number of keys that are tried to find one on a given shard.</summary>
+    private const int KeyVariants = 4096;
+
+    /// <summary>Connects with the app's settings. Returns whether the server is a primary, or null if it's stalled.</summary>
     public static async Task<bool?> IsPrimaryAsync(ConfigurationOptions settings, EndPoint endpoint)
     {
         var options = settings.Clone();
@@ -23,11 +26,32 @@ internal static class AddressCheck
             var multiplexer = await ConnectionMultiplexer.ConnectAsync(options).ConfigureAwait(false);
             await using var disposal = multiplexer.ConfigureAwait(false);
             var server = Array.Find(multiplexer.GetServers(), one => one.EndPoint.Equals(endpoint) && one.IsConnected);
-            return server is null ? null : await new Probe(options).SendAsync(server).ConfigureAwait(false) ?? !server.IsReplica;
+            if (server is null)
+            {
+                return null;
+            }
+
+            await WaitForWritesAsync(server).ConfigureAwait(false);
+            return await new Probe(options).SendAsync(server).ConfigureAwait(false) ?? !server.IsReplica;
         }
         catch (Exception)
         {
             return null;
+        }
+    }
+
+    /// <summary>Waits while the server has paused writes, as it does in a failover. PFCOUNT is paused too, but changes nothing.</summary>
+    private static async Task WaitForWritesAsync(IServer server)
+    {
+        var key = Enumerable.Range(0, KeyVariants).Select(number => (RedisKey)FormattableString.Invariant($"{number}:{ClientName}"))
+            .FirstOrDefault(key => server.ClusterConfiguration?.GetBySlot(key)?.EndPoint?.Equals(server.EndPoint) ?? true, ClientName);
+        try
+        {
+            await server.ExecuteAsync(database: null, "PFCOUNT", [key], CommandFlags.NoRedirect).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is RedisServerException or RedisCommandException)
+        {
+            // The command is unavailable, or the server is a replica or a sentinel.
         }
     }
 }

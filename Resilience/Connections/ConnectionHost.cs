@@ -41,7 +41,8 @@ internal sealed partial class ConnectionHost : IHostedService, IDisposable
     /// <param name="isOwner">Whether the multiplexer is known to belong to this host.</param>
     public Watchdog? Watch(IConnectionMultiplexer client, bool isOwner = true)
     {
-        if (client is not ConnectionMultiplexer { ClientName: not AddressCheck.ClientName } multiplexer || !ClientInternals.AreAvailable)
+        if (client is not ConnectionMultiplexer { ClientName: not AddressCheck.ClientName } multiplexer || !ClientInternals.AreAvailable
+            || IsDisposed || ClientInternals.IsDisposed(multiplexer))
         {
             return null;
         }

@@ -62,6 +62,8 @@ internal sealed class Watchdog
     /// <summary>Gets or sets whether the multiplexer is in the host's container.</summary>
     public bool IsRegistered { get; set; }
 
+    public bool IsStopped { get; private set; }
+
     public bool FailsFast { get; private set; }
 
     /// <summary>Gets whether any server that the client reads from is bypassed.</summary>
@@ -90,6 +92,7 @@ internal sealed class Watchdog
         }
 
         SetFailsFast(false);
+        IsStopped = true;
     }
 
     // After a Sentinel failover, the client can list an endpoint twice. It uses the later entry.

@@ -61,6 +61,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
         builder.Configuration["ConnectionStrings:cache"] = $"{connectionString}";
         builder.Configuration["RedisResilience:CacheKeyPrefixes:0"] = "item:";
         builder.Configuration["RedisResilience:CacheKeyPrefixes:1"] = "hybrid:";
+        builder.Configuration["RedisResilience:CacheKeyPrefixes:2"] = "tag";
         builder.Configuration["RedisResilience:CacheTimeout"] = $"{Patient}";
         builder.AddRedisResilience(configure).AddRedisClient("cache");
         var services = builder.Services.AddStackExchangeRedisCache(_ => { }).AddStackExchangeRedisOutputCache(o => o.InstanceName = "app");

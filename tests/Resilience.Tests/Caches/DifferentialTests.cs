@@ -21,7 +21,7 @@ public sealed class DifferentialTests
         await using var guarded = await TwoInstances.StartAsync(options =>
         {
             options.CacheTimeout = TwoInstances.Latency / 4;
-            options.MaxPendingInvalidations = 2;
+            (options.MaxPendingInvalidations, options.DeferInvalidations) = (2, seed % 2 == 0);
             if (declaresOthers)
             {
                 options.CacheKeyPrefixes.Add("item:");
@@ -30,7 +30,7 @@ public sealed class DifferentialTests
         var (random, history) = (new Random(seed), new List<string>());
         for (var number = 0; number < Steps; number++)
         {
-            var (name, step) = ChooseStep(random, $"value {number}", declaresOthers && !plain.AcceptsWrites);
+            var (name, step) = ChooseStep(random, $"value {number}");
             await CompareAsync(name, step);
         }
 
@@ -54,12 +54,10 @@ public sealed class DifferentialTests
 
     private static string[] GetTags(string key) => Tags[..(Array.IndexOf(Keys, key) % (Tags.Length + 1))];
 
-    private static (string Name, Func<TwoInstances, Task<string?>> Step) ChooseStep(Random random, string value, bool wouldReplayTag)
+    private static (string Name, Func<TwoInstances, Task<string?>> Step) ChooseStep(Random random, string value)
     {
         var (instance, key, fault) = (random.Next(2), Keys[random.Next(Keys.Length)], (Fault)random.Next(Enum.GetValues<Fault>().Length));
-
-        // Once an app has declared anything, the package completes a failed removal of a tag, unless the tag has a state word.
-        var tag = Tags[random.Next(wouldReplayTag ? 1 : 0, Tags.Length)];
+        var tag = Tags[random.Next(Tags.Length)];
         return random.Next(20) switch
         {
             0 or 1 => ($"fault {fault}", app => app.InjectAsync(fault)),

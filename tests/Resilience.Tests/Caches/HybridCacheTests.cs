@@ -21,11 +21,11 @@ public sealed class HybridCacheTests
 
         await redis.RejectWritesAsync();
         await Assert.ThrowsAsync<RedisServerException>(() => cache.RemoveAsync(keys).AsTask());
-        await Assert.ThrowsAsync<RedisServerException>(() => cache.RemoveByTagAsync(["a", "b"]).AsTask());
+        await Assert.ThrowsAsync<RedisServerException>(() => cache.RemoveByTagAsync(["tag1", "tag2"]).AsTask());
         await redis.RejectWritesAsync(false);
 
         await Eventually.Is(async () => await redis.RunAsync("EXISTS item:1 item:2 item:3") == ":0");
-        await Eventually.Is(async () => await redis.RunAsync("EXISTS __MSFT_HCT__a __MSFT_HCT__b") == ":2");
+        await Eventually.Is(async () => await redis.RunAsync("EXISTS __MSFT_HCT__tag1 __MSFT_HCT__tag2") == ":2");
     }
 
     [Fact]

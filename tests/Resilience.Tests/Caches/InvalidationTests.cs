@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using RedisLib.Administration;
+using RedisTopologies.Resilience.Caches;
 using StackExchange.Redis;
 using TestServers;
 
@@ -158,6 +159,64 @@ public sealed class InvalidationTests
 
         using var fresh = await CacheApp.StartAsync(redis.Endpoint);
         Assert.Null(await fresh.ReadAsync(Api.HybridTag));
+    }
+
+    [Fact]
+    public async Task A_replayed_tag_does_not_undo_an_invalidation_that_overtakes_it()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        await using var proxy = new TcpProxy(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(proxy.Endpoint);
+        using var other = await CacheApp.StartAsync(redis.Endpoint);
+        await app.ReadAsync(Api.HybridTag);
+        await redis.RejectWritesAsync();
+        await Assert.ThrowsAsync<RedisServerException>(() => app.InvalidateAsync(Api.HybridTag));
+        await app.WaitForFailedReplayAsync();
+
+        proxy.Arm("HMGET", afterReply: true, async () =>
+        {
+            await redis.RejectWritesAsync(false);
+            await other.WriteAsync(Api.HybridTag, "old");
+            await other.InvalidateAsync(Api.HybridTag);
+        });
+        await app.WaitForReplayAsync();
+
+        using var fresh = await CacheApp.StartAsync(redis.Endpoint);
+        Assert.Null(await fresh.ReadAsync(Api.HybridTag));
+    }
+
+    [Fact]
+    public async Task A_slow_eviction_does_not_make_other_pages_miss()
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        await using var proxy = new TcpProxy(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(proxy.Endpoint, options => options.CacheTimeout = TimeSpan.FromSeconds(1));
+        await app.FillAsync(Api.Output, "old");
+        var release = new TaskCompletionSource();
+        proxy.Arm("ZREM", afterReply: false, () => release.Task);
+
+        await app.InvalidateAsync(Api.Output);
+        var pending = app.Get<CacheGuards>().DrainAsync(CancellationToken.None);
+        release.SetResult();
+
+        Assert.True(pending.IsCompleted);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_write_is_an_update_once_the_entry_has_been_seen_or_filled(bool fills)
+    {
+        await using var redis = await RedisProcess.StartAsync();
+        using var app = await CacheApp.StartAsync(redis.Endpoint);
+        using var other = await CacheApp.StartAsync(redis.Endpoint);
+        await Task.WhenAll(app.ReadAsync(Api.Async), app.ReadAsync(Api.Async));
+        await (fills ? app : other).WriteAsync(Api.Async, "old");
+        Assert.Equal("old", await (fills ? other : app).ReadAsync(Api.Async));
+
+        await redis.RejectWritesAsync();
+
+        await Assert.ThrowsAsync<RedisServerException>(() => app.WriteAsync(Api.Async, "new"));
     }
 
     [Theory]

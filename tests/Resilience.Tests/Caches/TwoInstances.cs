@@ -30,9 +30,6 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
 
     private readonly Link _link = new(redis.Endpoint);
     private readonly CacheApp[] _apps = new CacheApp[2];
-    private Fault _fault;
-
-    public bool AcceptsWrites => _fault is Fault.None or Fault.Latency or Fault.EmptyRestart;
 
     /// <summary>Starts the app. It has the package unless the callback is null.</summary>
     public static async Task<TwoInstances> StartAsync(Action<RedisResilienceOptions>? configure)
@@ -45,7 +42,6 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
 
     public async Task<string?> InjectAsync(Fault fault)
     {
-        _fault = fault;
         await redis.RejectWritesAsync(fault == Fault.RejectedWrites);
         await redis.RunAsync($"CONFIG SET maxmemory {(fault == Fault.FullMemory ? 1 : 0)}");
         (_link.Latency, _link.Rejects) = (fault == Fault.Latency ? Latency : TimeSpan.Zero, fault is Fault.Outage or Fault.EmptyRestart);

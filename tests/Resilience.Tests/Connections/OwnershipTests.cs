@@ -13,9 +13,9 @@ public sealed class OwnershipTests
     {
         await using var server = await RedisProcess.StartAsync();
         await using var otherServer = await RedisProcess.StartAsync();
-        var before = CreatePlainHost(otherServer);
+        using var before = CreatePlainHost(otherServer);
         await using var app = await ClientApp.ConnectAsync($"{server.Endpoint}", ClientKind.BeforeBuild, failsFast: true);
-        var after = CreatePlainHost(otherServer);
+        using var after = CreatePlainHost(otherServer);
         using var library = await ConnectionMultiplexer.ConnectAsync($"{otherServer.Endpoint}");
 
         foreach (var host in new[] { before, after })
@@ -29,8 +29,6 @@ public sealed class OwnershipTests
         await Eventually.Is(() => app.Client.OperationCount > operations + 4);
         Assert.Contains("cmdstat_role", await ClientApp.SendAsync(server, "INFO commandstats"));
         Assert.DoesNotContain("cmdstat_role", await ClientApp.SendAsync(otherServer, "INFO commandstats"));
-        before.Dispose();
-        after.Dispose();
     }
 
     private static IHost CreatePlainHost(RedisProcess server)

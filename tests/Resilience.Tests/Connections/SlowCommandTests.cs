@@ -41,6 +41,19 @@ public sealed class SlowCommandTests
         Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
     }
 
+    [Fact]
+    public async Task Writes_that_wait_for_a_paused_server_are_not_discarded()
+    {
+        await using var server = await RedisProcess.StartAsync();
+        await using var app = await ClientApp.ConnectAsync($"{server.Endpoint}");
+
+        await ClientApp.SendAsync(server, "CLIENT PAUSE 8000 WRITE");
+        await Task.WhenAny(app.Database.StringSetAsync("late", 1));
+        await app.WritesAsync();
+
+        Assert.True(await app.Database.KeyExistsAsync("late"));
+    }
+
     // To the client, a blocking command looks the same as a long script, but it uses no CPU.
     private static async Task BlockAsync(string settings, int seconds, bool synchronous = false)
     {
