@@ -10,6 +10,9 @@ internal static class AddressCheck
     /// <summary>The name of the temporary multiplexers, which get no watchdog.</summary>
     public const string ClientName = "redis-resilience-probe";
 
+    /// <summary>The least time that a check gets, because some libraries use timeouts that a new connection rarely meets.</summary>
+    private const int MinTimeoutMilliseconds = 5000;
+
     /// <summary>The number of keys that are tried to find one on a given shard.</summary>
     private const int KeyVariants = 4096;
 
@@ -21,6 +24,7 @@ internal static class AddressCheck
         options.EndPoints.Add(endpoint);
         (options.Ssl, options.ClientName, options.LoggerFactory) = (settings.Ssl, ClientName, NullLoggerFactory.Instance);
         (options.AbortOnConnectFail, options.ConnectRetry, options.ServiceName) = (true, 1, null);
+        options.ConnectTimeout = options.AsyncTimeout = Math.Max(settings.ConnectTimeout, MinTimeoutMilliseconds);
         try
         {
             var multiplexer = await ConnectionMultiplexer.ConnectAsync(options).ConfigureAwait(false);
