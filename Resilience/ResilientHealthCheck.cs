@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
 using RedisTopologies.Resilience.Connections;
 using StackExchange.Redis;
 
@@ -10,10 +10,10 @@ namespace RedisTopologies.Resilience;
 /// <summary>Runs the primary health check in place of Aspire's, and reports a slow or unavailable Redis as degraded.</summary>
 /// <param name="primary">Creates the primary health check.</param>
 /// <param name="original">Creates Aspire's health check.</param>
-/// <param name="host">The host's watchdogs and options.</param>
+/// <param name="services">The app's services.</param>
 /// <param name="failure">The status that the app has configured for a failure.</param>
 internal sealed class ResilientHealthCheck(
-    Func<IHealthCheck> primary, Func<IHealthCheck> original, ConnectionHost host, HealthStatus failure) : IHealthCheck
+    Func<IHealthCheck> primary, Func<IHealthCheck> original, IServiceProvider services, HealthStatus failure) : IHealthCheck
 {
     /// <summary>The time after which the app is degraded. A Kubernetes probe fails after one second by default.</summary>
     private static readonly TimeSpan DegradedTimeout = TimeSpan.FromMilliseconds(600);
@@ -22,7 +22,7 @@ internal sealed class ResilientHealthCheck(
     private static readonly TimeSpan UnhealthyTimeout = TimeSpan.FromSeconds(3);
 
     private Task<HealthCheckResult>? _running;
-    private long? _firstCheck;
+    private Task<bool>? _credentialCheck;
     private bool _hadPrimary;
 
     public static void Add(IServiceCollection services)
@@ -38,7 +38,7 @@ internal sealed class ResilientHealthCheck(
                 var (replacement, failure) = (registration.Factory, registration.FailureStatus);
                 if (originals.TryGetValue(registration, out var before) && !ReferenceEquals(before, replacement))
                 {
-                    var check = new ResilientHealthCheck(() => replacement(provider), () => before(provider), host, failure);
+                    var check = new ResilientHealthCheck(() => replacement(provider), () => before(provider), provider, failure);
                     registration.Factory = _ => check;
                     var degrades = !host.Options.RequireRedis && failure == HealthStatus.Unhealthy;
                     registration.FailureStatus = degrades ? HealthStatus.Degraded : failure;
@@ -51,26 +51,33 @@ internal sealed class ResilientHealthCheck(
     {
         // Callers share a running check, because each one blocks a thread while the client first connects.
         var check = _running is { IsCompleted: false } running ? running : _running = CheckAsync(context);
-
-        // Give the first connection time to find out whether the credentials work. Aspire names a keyed client's check NAME_KEY.
-        var key = context.Registration.Name.Split('_', 2) is [_, var suffix] ? suffix : "";
-        _firstCheck ??= Stopwatch.GetTimestamp();
-        var isStarting = !host.Clients.ContainsKey(key) && Stopwatch.GetElapsedTime(_firstCheck.Value) < UnhealthyTimeout;
-        await ((Task)check).WaitAsync(host.Options.RequireRedis || isStarting ? UnhealthyTimeout : DegradedTimeout, cancellationToken)
+        var host = services.GetRequiredService<ConnectionHost>();
+        await ((Task)check).WaitAsync(host.Options.RequireRedis ? UnhealthyTimeout : DegradedTimeout, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
 
+        // Aspire names the check of a keyed client NAME_KEY.
+        var key = context.Registration.Name.Split('_', 2) is [_, var suffix] ? suffix : "";
+        var isRejected = host.Clients.TryGetValue(key, out var watchdog)
+            ? watchdog is { IsRejected: true }
+            : !check.IsCompleted && await (_credentialCheck ??= Task.Run(() => AddressCheck.IsRejectedAsync(GetSettings(key))))
+                .WaitAsync(cancellationToken).ConfigureAwait(false);
         var result = check.IsCompleted
             ? await check.ConfigureAwait(false)
             : new HealthCheckResult(context.Registration.FailureStatus, "Redis didn't respond in time.");
-        return host.Clients.GetValueOrDefault(key) is { IsRejected: true } || (!_hadPrimary && IsConfigurationError(result.Exception))
+        return isRejected || (watchdog is null && !_hadPrimary && IsConfigurationError(result.Exception))
             ? new(failure, "The client has never connected to Redis. Check its connection string and credentials.", result.Exception)
             : result;
     }
 
     /// <summary>Returns whether creating the client failed for a reason that Redis's recovery wouldn't fix.</summary>
-    private static bool IsConfigurationError(Exception? exception) => exception is InvalidOperationException or ArgumentException
-        or RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure };
+    private static bool IsConfigurationError(Exception? exception) =>
+        exception is InvalidOperationException or ArgumentException || AddressCheck.IsRejection(exception?.InnerException);
+
+    /// <summary>Returns the settings from which Aspire creates a client.</summary>
+    private ConfigurationOptions GetSettings(string key) => key.Length == 0
+        ? services.GetRequiredService<IOptions<ConfigurationOptions>>().Value
+        : services.GetRequiredService<IOptionsMonitor<ConfigurationOptions>>().Get(key);
 
     /// <summary>
     /// Runs the primary health check. Falls back to the original check if the client has never reached a primary, because the app might

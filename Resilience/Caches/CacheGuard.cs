@@ -61,7 +61,7 @@ internal sealed class CacheGuard(
         return null;
     }
 
-    /// <summary>Stores a value that the app has just loaded. It's skipped if Redis hasn't answered the read, and is never repeated.</summary>
+    /// <summary>Stores a value that the app has just loaded, unless Redis hasn't answered the read. It's never repeated.</summary>
     /// <param name="key">The key.</param>
     /// <param name="miss">The miss that preceded the write, if any.</param>
     /// <param name="write">Sends the write.</param>
@@ -134,7 +134,8 @@ internal sealed class CacheGuard(
 
     /// <summary>Sends an update or a removal, and returns whether it succeeded in time.</summary>
     /// <remarks>A key's removal already has a ticket. Other changes get one only if they're slow or fail.</remarks>
-    private async Task<bool> ChangeAsync(Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, CancellationToken token)
+    private async Task<bool> ChangeAsync(
+        Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, CancellationToken token)
     {
         var (key, invalidates) = (invalidation.Name, ticket is not null);
         if (Defers && IsBypassed(key) && (ticket ??= _invalidations.Queue.TryAdd(invalidation)) is { } unsent)

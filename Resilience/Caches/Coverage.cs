@@ -49,7 +49,7 @@ internal sealed class Coverage(IServiceCollection services, Registration[] decor
         yield return (
             options.FailFast
                 ? "In an outage, direct commands fail fast."
-                : $"In an outage, direct commands wait for their timeout. If the app handles their errors, you can set {Section}:FailFast.",
+                : $"In an outage, direct commands wait for their timeout. Set {Section}:FailFast only if they're all disposable.",
             !hasOutputCache && caches.Length == 0 && Has<IConnectionMultiplexer>());
     }
 

@@ -244,7 +244,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         async Task ReplayAsync()
         {
             var stored = await _read(key).ConfigureAwait(false);
-            if (GetTime(stored) >= GetTime(marker))
+            if (GetTime(stored) > GetTime(marker))
             {
                 return;
             }

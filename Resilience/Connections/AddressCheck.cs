@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using Microsoft.Extensions.Logging.Abstractions;
 using StackExchange.Redis;
 
@@ -13,20 +14,18 @@ internal static class AddressCheck
     /// <summary>The least time that a check gets, because some libraries use timeouts that a new connection rarely meets.</summary>
     private const int MinTimeoutMilliseconds = 5000;
 
+    /// <summary>How long a health check waits for a rejection. It's enough for a TLS handshake with another region.</summary>
+    private const int RejectionTimeoutMilliseconds = 2000;
+
     /// <summary>The number of keys that are tried to find one on a given shard.</summary>
     private const int KeyVariants = 4096;
 
     /// <summary>Connects with the app's settings. Returns whether the server is a primary, or null if it's stalled.</summary>
     public static async Task<bool?> IsPrimaryAsync(ConfigurationOptions settings, EndPoint endpoint)
     {
-        var options = settings.Clone();
-        options.EndPoints.Clear();
-        options.EndPoints.Add(endpoint);
-        (options.Ssl, options.ClientName, options.LoggerFactory) = (settings.Ssl, ClientName, NullLoggerFactory.Instance);
-        (options.AbortOnConnectFail, options.ConnectRetry, options.ServiceName) = (true, 1, null);
-        options.ConnectTimeout = options.AsyncTimeout = Math.Max(settings.ConnectTimeout, MinTimeoutMilliseconds);
         try
         {
+            var options = Copy(settings, endpoint, Math.Max(settings.ConnectTimeout, MinTimeoutMilliseconds));
             var multiplexer = await ConnectionMultiplexer.ConnectAsync(options).ConfigureAwait(false);
             await using var disposal = multiplexer.ConfigureAwait(false);
             var server = Array.Find(multiplexer.GetServers(), one => one.EndPoint.Equals(endpoint) && one.IsConnected);
@@ -42,6 +41,37 @@ internal static class AddressCheck
         {
             return null;
         }
+    }
+
+    /// <summary>Returns whether a server rejects the app's credentials. The app's own first connection takes five seconds to say.</summary>
+    public static async Task<bool> IsRejectedAsync(ConfigurationOptions settings)
+    {
+        try
+        {
+            var options = Copy(settings, settings.EndPoints[0], RejectionTimeoutMilliseconds);
+            await (await ConnectionMultiplexer.ConnectAsync(options).ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
+            return false;
+        }
+        catch (Exception exception)
+        {
+            // Sentinels can have other credentials than their servers.
+            return settings.ServiceName is null && IsRejection(exception.InnerException);
+        }
+    }
+
+    /// <summary>Returns whether the cause of a failed connection is a rejected password or certificate.</summary>
+    public static bool IsRejection(Exception? cause) =>
+        cause is (RedisException and not RedisConnectionException) or AuthenticationException;
+
+    private static ConfigurationOptions Copy(ConfigurationOptions settings, EndPoint endpoint, int timeoutMilliseconds)
+    {
+        var options = settings.Clone();
+        options.EndPoints.Clear();
+        options.EndPoints.Add(endpoint);
+        (options.Ssl, options.ClientName, options.LoggerFactory) = (settings.Ssl, ClientName, NullLoggerFactory.Instance);
+        (options.AbortOnConnectFail, options.ConnectRetry, options.ServiceName) = (true, 1, null);
+        options.ConnectTimeout = options.AsyncTimeout = timeoutMilliseconds;
+        return options;
     }
 
     /// <summary>Waits while the server has paused writes, as it does in a failover. PFCOUNT is paused too, but changes nothing.</summary>

@@ -94,6 +94,9 @@ internal sealed partial class ConnectionHost : IHostedService, IDisposable
     [LoggerMessage(4, LogLevel.Information, "The connection to Redis ({Endpoints}) has recovered.")]
     public partial void LogRecovery(string endpoints);
 
+    [LoggerMessage(7, LogLevel.Error, "The client can't authenticate with Redis ({Endpoints}). Check the password and the certificate.")]
+    public partial void LogRejection(string endpoints);
+
     [LoggerMessage(6, LogLevel.Debug, "A check of the connection to Redis ({Endpoints}) failed. It will be repeated.")]
     public partial void LogCheckFailure(string endpoints, Exception exception);
 

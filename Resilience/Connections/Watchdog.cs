@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Security.Authentication;
 using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Connections;
@@ -9,7 +8,7 @@ namespace RedisTopologies.Resilience.Connections;
 /// <remarks>It never repeats a command, and changes none of the client's settings unless the app has asked to fail fast.</remarks>
 internal sealed class Watchdog
 {
-    private const string Silence = "silence", Outage = "outage", Demotion = "demotion";
+    private const string Silence = "silence", Outage = "outage", Demotion = "demotion", Rejection = "rejection";
 
     /// <summary>The number of timeouts without a received byte after which the client closes a connection itself.</summary>
     private const int DeadSocketTimeouts = 4;
@@ -73,7 +72,7 @@ internal sealed class Watchdog
 
     /// <summary>Gets whether the client has never connected, and its credentials or the server's certificate were rejected.</summary>
     public bool IsRejected => !_hasConnected && _multiplexer.TryGetTarget(out var multiplexer) && !multiplexer.IsConnected
-        && ClientInternals.GetAuthenticationError(multiplexer) is RedisServerException or AuthenticationException;
+        && AddressCheck.IsRejection(ClientInternals.GetAuthenticationError(multiplexer));
 
     public bool IsBypassed(string key) =>
         _multiplexer.TryGetTarget(out var multiplexer) && GetOwner(multiplexer, key) is { } owner && Monitor(owner).Bypass.IsActive;
@@ -159,6 +158,7 @@ internal sealed class Watchdog
         }
 
         Report(Silence, isSilent)?.LogSilence(_endpoints);
+        Report(Rejection, IsRejected)?.LogRejection(_endpoints);
         Report(Outage, _isOutage)?.LogOutage(_endpoints);
         Report(Demotion, isDemoted)?.LogDemotion(_endpoints);
         _healthyFor = isDown || isSilent || isDemoted ? TimeSpan.Zero : _healthyFor + Schedule.Tick;

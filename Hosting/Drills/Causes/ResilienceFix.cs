@@ -37,7 +37,7 @@ internal static class ResilienceFix
         var hasEntries = app.Features.HasFlag(AppFeatures.DistributedCache) && !app.Features.HasFlag(AppFeatures.FusionCache);
         var isCacheAffected = affected.Count > 0 && (hasEntries || app.Features.HasFlag(AppFeatures.OutputCache));
         var prefixes = isCacheAffected && hasEntries ? $" {Prefixes}" : null;
-        var benefits = (isCacheAffected ? $" Output caching and declared keys then treat a slow or absent Redis as a miss.{prefixes}" : null)
+        var benefits = (isCacheAffected ? $" Output caching and declared keys then treat a Redis failure as a miss.{prefixes}" : null)
             + (affected.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name && one.Seconds > MaxSilenceSeconds)
                 ? " A silent connection is usually replaced within seconds."
                 : null)

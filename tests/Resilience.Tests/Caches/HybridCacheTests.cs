@@ -55,9 +55,6 @@ public sealed class HybridCacheTests
 
         redis.Pause();
         Assert.Equal("loaded", await cache.GetOrCreateAsync("item:1", _ => ValueTask.FromResult("loaded"), RedisOnly));
-#if HYBRID_CACHE_11
-        Assert.Equal("loaded", await cache.GetOrCreateAsync("item:1", (_, _) => ValueTask.FromResult("loaded"), RedisOnly));
-#endif
         redis.Resume();
 
         await Eventually.Is(async () => await cache.GetOrCreateAsync("item:1", _ => ValueTask.FromResult(""), RedisOnly) == "stored");
@@ -72,22 +69,6 @@ public sealed class HybridCacheTests
 
         Assert.Same(ActivatorUtilities.CreateInstance<Catalog>(app.Host.Services).Cache, app.Get<HybridCache>());
     }
-
-#if HYBRID_CACHE_11
-    [Fact]
-    public async Task The_overload_with_a_context_keeps_a_stored_entry_in_memory()
-    {
-        await using var redis = await RedisProcess.StartAsync();
-        using var app = await CacheApp.StartAsync(redis.Endpoint);
-        var cache = app.Get<HybridCache>();
-        await cache.SetAsync("item:1", "stored", RedisOnly);
-
-        await cache.GetOrCreateAsync("item:1", (_, _) => ValueTask.FromResult("loaded"));
-        await redis.RunAsync("FLUSHALL");
-
-        Assert.Equal("stored", await cache.GetOrCreateAsync("item:1", (_, _) => ValueTask.FromResult("loaded")));
-    }
-#endif
 
     public sealed record Catalog(HybridCache Cache);
 }

@@ -108,7 +108,7 @@ public sealed class RegistrationTests
         foreach (var settings in new[] { $"{redis.Endpoint},user=app,password=wrong", $"{redis.Endpoint}", "" })
         {
             using var rejected = await CacheApp.StartAsync(settings);
-            await Eventually.Is(async () => await GetStatusAsync(rejected) == HealthStatus.Unhealthy);
+            Assert.Equal(HealthStatus.Unhealthy, await GetStatusAsync(rejected));
         }
 
         await redis.KillAsync();
