@@ -25,6 +25,11 @@ internal static class Operations
         RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
         RedisException or RedisCommandException => false,
         TimeoutException or OperationCanceledException or IOException or SocketException => false,
-        _ => true,
+        _ => !exception.IsUnlabeledDisconnection(),
     };
+
+    /// <summary>Returns whether StackExchange.Redis 2 leaked an internal error, because a connection closed during a write.</summary>
+    public static bool IsUnlabeledDisconnection(this Exception exception) =>
+        exception is TaskCanceledException
+            or InvalidOperationException { Message: "Writing is not allowed after writer was completed." };
 }

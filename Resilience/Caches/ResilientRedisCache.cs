@@ -39,7 +39,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
 
     byte[]? IDistributedCache.Get(string key) => keys.IsDisposable(key)
         ? guard.ReadAsync(key, CanRunInline() ? _readInline : _read, isLookup: true, default).GetAwaiter().GetResult()
-        : Plain().Get(key);
+        : Plain(() => inner.Get(key));
 
     public new Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
         keys.IsDisposable(key) ? guard.ReadAsync(key, _wildcard.IsCompleted ? _read : ReadWithWildcardAsync, isLookup: true, token)
@@ -59,7 +59,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         }
         else
         {
-            Plain().Set(key, value, options);
+            Plain(WithoutResult(() => inner.Set(key, value, options)));
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         }
         else
         {
-            Plain().Remove(key);
+            Plain(WithoutResult(() => inner.Remove(key)));
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         }
         else
         {
-            Plain().Refresh(key);
+            Plain(WithoutResult(() => inner.Refresh(key)));
         }
     }
 
@@ -122,11 +122,13 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         return value is not null;
     }
 
-    private static Task<byte[]?> RunInline(Action call) => RunInline(() =>
+    private static Func<byte[]?> WithoutResult(Action call) => () =>
     {
         call();
         return null;
-    });
+    };
+
+    private static Task<byte[]?> RunInline(Action call) => RunInline(WithoutResult(call));
 
     private static Task<byte[]?> RunInline(Func<byte[]?> call)
     {
@@ -144,11 +146,18 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>Returns whether a synchronous call can run on the caller's thread, where only the client's timeout applies.</summary>
     private bool CanRunInline() => !_hasThreadFailed && guard.Connection.IsCreated();
 
-    /// <summary>Returns the cache for a synchronous call on an undeclared key, which never fails fast.</summary>
-    private RedisCache Plain()
+    /// <summary>Makes a synchronous call for an undeclared key, which never fails fast.</summary>
+    private byte[]? Plain(Func<byte[]?> call)
     {
         guard.Connection.WaitOutFailFastAsync().GetAwaiter().GetResult();
-        return inner;
+        try
+        {
+            return call();
+        }
+        catch (Exception exception) when (exception.IsUnlabeledDisconnection())
+        {
+            throw new RedisConnectionException(ConnectionFailureType.SocketClosed, "The connection to Redis was lost.", exception);
+        }
     }
 
     private async Task PlainAsync(Func<Task> call)
