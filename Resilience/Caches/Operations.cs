@@ -24,12 +24,12 @@ internal static class Operations
         AggregateException { InnerException: { } inner } => inner.IsAppError(),
         RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
         RedisException or RedisCommandException => false,
-        TimeoutException or OperationCanceledException or IOException or SocketException => false,
+        TimeoutException or OperationCanceledException => false,
         _ => !exception.IsUnlabeledDisconnection(),
     };
 
     /// <summary>Returns whether StackExchange.Redis 2 leaked an internal error, because a connection closed during a write.</summary>
     public static bool IsUnlabeledDisconnection(this Exception exception) =>
-        exception is TaskCanceledException
+        exception is TaskCanceledException or IOException or SocketException
             or InvalidOperationException { Message: "Writing is not allowed after writer was completed." };
 }
