@@ -16,34 +16,34 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
     private Task _firstCall = Task.CompletedTask;
     private long _firstCallAt;
 
-    /// <summary>Returns whether the cache has its multiplexer.</summary>
+    /// <summary>Returns whether the cache has created its multiplexer.</summary>
     public bool IsCreated() => FindClient() is not null;
 
-    /// <summary>Returns whether any server is bypassed.</summary>
+    /// <summary>Returns whether disposable entries are skipping any server because it's slow or unavailable.</summary>
     public bool HasBypass() => FindClient()?.Watchdog?.HasBypass is true;
 
-    /// <summary>Returns the cache's database, and the name of a key in it. The cache must have its multiplexer.</summary>
+    /// <summary>Returns the cache's database and the Redis key for a cache key. Call it only after the multiplexer is created.</summary>
     public (IDatabase Database, RedisKey Key) Locate(string key) => (FindClient()!.Database, keyPrefix + key);
 
-    /// <summary>Starts a call. Creating the multiplexer can block, so calls run on other threads until that's done.</summary>
+    /// <summary>Starts a call. Until the multiplexer exists, the call runs on another thread, because connecting can block.</summary>
     public Task Start(Func<Task> call) => IsCreated() ? call() : Detach(call);
 
     /// <inheritdoc cref="Start(Func{Task})"/>
     public Task<byte[]?> Start(Func<string, Task<byte[]?>> read, string key) => IsCreated() ? read(key) : DetachAsync(read, key);
 
-    /// <summary>Returns whether a key's server is bypassed, or the first connection has already taken longer than a timeout.</summary>
+    /// <summary>Returns whether to skip Redis for a key, because its server is bypassed or the first connection is too slow.</summary>
     public bool IsBypassed(string key, TimeSpan timeout) => IsCreated()
         ? HasBypass() && IsRedisKeyBypassed(keyPrefix + key)
         : !_firstCall.IsCompleted && Stopwatch.GetElapsedTime(_firstCallAt) > timeout;
 
-    /// <summary>Returns whether the server of a key that already has its prefix is bypassed.</summary>
+    /// <summary>Returns whether the server that owns a Redis key is bypassed. The key must include the cache's prefix.</summary>
     public bool IsRedisKeyBypassed(string key) => FindClient()?.Watchdog is { HasBypass: true } watchdog && watchdog.IsBypassed(key);
 
-    /// <summary>Returns whether replies are arriving from a key's server, which means that a late one is only queued.</summary>
+    /// <summary>Returns whether the server that owns a key is still sending replies. If so, a late reply is queued behind others.</summary>
     public bool IsReceiving(string key, TimeSpan period) => FindClient()?.Watchdog?.IsReceiving(keyPrefix + key, period) is true;
 
-    /// <summary>Waits while the client fails fast, for as long as the client would otherwise have queued a command.</summary>
-    public async Task WaitOutFailFastAsync()
+    /// <summary>Waits until the client accepts commands again, for at most the command timeout. It waits only with FailFast.</summary>
+    public async Task WaitWhileFailingFastAsync()
     {
         for (var waited = TimeSpan.Zero; FindClient()?.Watchdog is { FailsFast: true } watchdog && waited < watchdog.CommandTimeout;)
         {
@@ -71,7 +71,7 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
         return value;
     }
 
-    /// <summary>Returns the cache's client, and has it watched. RedisCache can replace a multiplexer that keeps failing.</summary>
+    /// <summary>Returns the cache's current client, and starts its watchdog if necessary. Returns null if it has none yet.</summary>
     private Client? FindClient() => _client is { Watchdog: not { IsStopped: true } } known ? known
         : getDatabase() is { } database ? _client = new(database, host?.Watch(database.Multiplexer))
         : null;

@@ -9,7 +9,7 @@ internal sealed class CacheGuard(
     private readonly Quarantine _quarantine = new(options.MaxEntryLifetime, TimeProvider.System);
     private readonly Replayer _invalidations = new(options.MaxPendingInvalidations, telemetry, stopped);
 
-    /// <summary>The comparisons of unwritten fills with the stored values. They're dropped if there are too many.</summary>
+    /// <summary>The queued checks of whether a stored value differs from a fill that wasn't written. Excess checks are dropped.</summary>
     private readonly Replayer _comparisons = new(options.MaxPendingInvalidations, telemetry: null, stopped);
 
     public CacheConnection Connection => connection;
@@ -61,11 +61,11 @@ internal sealed class CacheGuard(
         return null;
     }
 
-    /// <summary>Stores a value that the app has just loaded, unless Redis hasn't answered the read. It's never repeated.</summary>
+    /// <summary>Stores a value that the app loaded after a miss. The write is skipped if Redis is slow, and is never retried.</summary>
     /// <param name="key">The key.</param>
     /// <param name="miss">The miss that preceded the write, if any.</param>
     /// <param name="write">Sends the write.</param>
-    /// <param name="onUnwritten">Is called if the value isn't known to be stored. It receives whether the write was sent.</param>
+    /// <param name="onUnwritten">Called if the write is skipped or fails. The argument is true if the write was sent.</param>
     /// <param name="hasTags">Whether the write also changes other keys.</param>
     /// <param name="token">Cancels the wait.</param>
     public async Task FillAsync(
@@ -99,7 +99,7 @@ internal sealed class CacheGuard(
         }
     }
 
-    /// <summary>Replaces a value. If that fails, the old value is deleted later, and the failure is reported as for a removal.</summary>
+    /// <summary>Replaces a value. A failure queues a deletion of the old value, and is thrown unless invalidations are deferred.</summary>
     public async Task UpdateAsync(Func<Task> write, Invalidation deletion, CancellationToken token)
     {
         var generation = _quarantine.Generation;
@@ -117,13 +117,13 @@ internal sealed class CacheGuard(
     public Task InvalidateAsync(Func<Task> send, Invalidation invalidation, CancellationToken token) =>
         ChangeAsync(send, invalidation, invalidation.IsTag ? null : _invalidations.Queue.TryAdd(invalidation), token);
 
-    /// <summary>Waits for work on several keys for at most the cache timeout.</summary>
+    /// <summary>Waits for an operation for at most the cache timeout, even if replies keep arriving.</summary>
     public Timeouts.Wait WaitBrieflyAsync(Task operation) => _timeouts.WaitAsync(operation, key: null, CancellationToken.None);
 
     /// <summary>Queues an invalidation that no caller waits for.</summary>
     public void Enqueue(Invalidation invalidation) => _ = TrackAsync(_invalidations.Queue.TryAdd(invalidation), Task.CompletedTask, false);
 
-    /// <summary>Queues a check of a stored value, and treats the key as a miss until then.</summary>
+    /// <summary>Queues a check of a stored value. Reads of the key are misses until the check has run.</summary>
     public void EnqueueComparison(Invalidation comparison)
     {
         if (_comparisons.Queue.TryAdd(comparison) is { } ticket)
@@ -133,7 +133,7 @@ internal sealed class CacheGuard(
     }
 
     /// <summary>Sends an update or a removal, and returns whether it succeeded in time.</summary>
-    /// <remarks>A key's removal already has a ticket. Other changes get one only if they're slow or fail.</remarks>
+    /// <remarks>The removal of a key is queued before it's sent. An update or an eviction is queued only if it's slow or fails.</remarks>
     private async Task<bool> ChangeAsync(
         Func<Task> send, Invalidation invalidation, InvalidationQueue.Ticket? ticket, CancellationToken token)
     {
@@ -154,7 +154,7 @@ internal sealed class CacheGuard(
             await operation.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        // A change that succeeds late is still followed by its invalidation. A late update might have overwritten a newer value.
+        // Invalidate the entry even if a slow update succeeds in the end, because it might have overwritten a newer value.
         if (invalidates || !(operation.IsCompletedSuccessfully || operation.HasAppError()))
         {
             _ = TrackAsync(ticket ??= _invalidations.Queue.TryAdd(invalidation), operation, invalidates);

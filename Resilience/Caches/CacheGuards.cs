@@ -82,7 +82,7 @@ internal sealed class CacheGuards(
         Dispose();
     }
 
-    /// <summary>Waits until no invalidation or comparison is pending, or the token is canceled.</summary>
+    /// <summary>Waits until all caches have finished their queued background work, or the token is canceled.</summary>
     public async Task DrainAsync(CancellationToken deadline)
     {
         while (!deadline.IsCancellationRequested && _guards.Values.Any(guard => guard.HasPendingWork))

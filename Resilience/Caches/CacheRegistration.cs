@@ -27,12 +27,12 @@ internal static class CacheRegistration
         Array.ForEach(distributed, cache => cache.Replace((provider, key) => CreateDistributedCache(provider, key, cache)));
         Array.ForEach(output, cache => cache.Replace((provider, key) => CreateOutputCache(provider, key, cache)));
 
-        // Hosted services stop in reverse order, so the replays end after the app's own services have stopped.
+        // Register this hosted service first so that it stops last. It can then replay removals that fail while the others stop.
         services.AddSingleton(new Coverage(services, [.. distributed, .. hybrid, .. output])).AddSingleton<CacheGuards>()
             .Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<CacheGuards>()));
     }
 
-    /// <summary>Returns the name that declares a cache disposable.</summary>
+    /// <summary>Returns the name that identifies a cache in the DisposableCaches option.</summary>
     public static string GetName(Type service, object? key) => key?.ToString() ?? service.Name;
 
     private static object CreateDistributedCache(IServiceProvider provider, object? key, Registration original)
@@ -65,7 +65,7 @@ internal static class CacheRegistration
             _isCreatingHybridCache = false;
         }
 
-        // Give HybridCache its own view of the distributed cache, because a declaration can apply to only one of them.
+        // Give HybridCache its own wrapper, because the app can declare HybridCache disposable without declaring IDistributedCache.
         object Substitute(IDistributedCache cache, object? cacheKey)
         {
             var isWhole = guards.IsDisposable(name) || guards.IsDisposable(GetName(typeof(IDistributedCache), cacheKey));
@@ -87,10 +87,10 @@ internal static class CacheRegistration
         return new(index, provider.GetRequiredService<CacheGuards>().Get(index.Store, "output", () => index.Database, index.ValuePrefix));
     }
 
-    /// <summary>The services that a cache is created with. It can replace the distributed caches.</summary>
+    /// <summary>A service provider for creating caches. It can return a substitute in place of a distributed cache.</summary>
     private sealed class Services(IServiceProvider provider, Func<IDistributedCache, object?, object>? substitute) : IKeyedServiceProvider
     {
-        // RedisCache looks up HybridCache when it connects. During HybridCache's constructor, that would create a second instance.
+        // Hide HybridCache while it's being constructed. RedisCache resolves it on connecting, which would create a second instance.
         public object? GetService(Type serviceType) => serviceType == typeof(IServiceProvider) ? this
             : serviceType == typeof(HybridCache) && _isCreatingHybridCache ? null
             : Substitute(provider.GetService(serviceType), key: null);

@@ -15,7 +15,7 @@ internal sealed class Coverage(IServiceCollection services, Registration[] decor
 {
     private const string Section = RedisResilienceOptions.SectionName;
 
-    /// <summary>Returns the sentences. One needs attention if the app has declared nothing, or if a declaration has no effect.</summary>
+    /// <summary>Returns the lines of the startup log entry. A line that needs attention makes the entry a warning.</summary>
     public IEnumerable<(string Text, bool NeedsAttention)> Describe(RedisResilienceOptions options)
     {
         var (hasOutputCache, caches) = (Has<IConfigureOptions<RedisOutputCacheOptions>>(), FindCaches(options));
@@ -55,7 +55,7 @@ internal sealed class Coverage(IServiceCollection services, Registration[] decor
 
     private static string GetName(ServiceDescriptor cache) => CacheRegistration.GetName(cache.ServiceType, cache.ServiceKey);
 
-    /// <summary>Returns the caches, if any might use Redis. The type of a cache that a factory creates isn't known yet.</summary>
+    /// <summary>Returns the registered caches, or none if the app has no Redis cache. A factory might create one.</summary>
     private ServiceDescriptor[] FindCaches(RedisResilienceOptions options)
     {
         var caches = services.Where(one => one.ServiceType == typeof(HybridCache) || one.ServiceType == typeof(IDistributedCache))

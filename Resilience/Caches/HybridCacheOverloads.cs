@@ -11,7 +11,7 @@ using RedisTopologies.Resilience.Caches;
 namespace RedisTopologies.Resilience.Caches;
 
 /// <summary>Generates a subclass of <see cref="ResilientHybridCache"/> that forwards the overloads of HybridCache 11 and later.</summary>
-/// <remarks>Their parameter types don't exist in versions 9 and 10. Compiling against them would force every app to upgrade.</remarks>
+/// <remarks>These overloads use types that versions 9 and 10 lack, so compiling against them would force every app to upgrade.</remarks>
 internal static class HybridCacheOverloads
 {
     public const string AssemblyName = "RedisTopologies.Resilience.Generated";
@@ -21,7 +21,7 @@ internal static class HybridCacheOverloads
 
     private static readonly ConstructorInfo? Subclass = AreNeeded && RuntimeFeature.IsDynamicCodeSupported ? Generate() : null;
 
-    /// <summary>Gets whether a cache can be wrapped without hiding any of its overloads.</summary>
+    /// <summary>Gets whether HybridCache can be wrapped. It's false if version 11 or later is loaded and code can't be generated.</summary>
     public static bool CanWrap => !AreNeeded || Subclass is not null;
 
     public static HybridCache Wrap(HybridCache cache, KeyRules keys, ILogger logger)

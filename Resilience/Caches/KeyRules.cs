@@ -7,17 +7,12 @@ namespace RedisTopologies.Resilience.Caches;
 /// <param name="onVeto">Receives the word that exempted a key from a declaration of the whole cache.</param>
 internal sealed class KeyRules(RedisResilienceOptions options, bool isWholeCache, bool hasSessions, Action<string> onVeto)
 {
-    /// <summary>The prefix of the keys in which HybridCache stores the time of a tag's last removal.</summary>
-    public const string MarkerPrefix = "__MSFT_HCT__";
-
     private readonly string[] _prefixes = [.. options.CacheKeyPrefixes];
     private readonly string[] _words = [.. options.StateKeyWords];
 
     public bool DeclaresAnything => isWholeCache || _prefixes.Length > 0;
 
-    public static bool IsMarker(string key) => key.StartsWith(MarkerPrefix, StringComparison.Ordinal);
-
-    public bool IsDisposable(string? key) => key is not null && !IsMarker(key) && (HasPrefix(key)
+    public bool IsDisposable(string? key) => key is not null && TagMarkers.GetTag(key) is null && (HasPrefix(key)
         ? !IsGuid(key)
         : isWholeCache && !(hasSessions && IsGuid(key)) && !HasStateWord(key));
 

@@ -25,11 +25,11 @@ internal static class Operations
         RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
         RedisException or RedisCommandException => false,
         TimeoutException or OperationCanceledException => false,
-        _ => !exception.IsUnlabeledDisconnection(),
+        _ => !exception.IsRawConnectionError(),
     };
 
-    /// <summary>Returns whether StackExchange.Redis 2 leaked an internal error, because a connection closed during a write.</summary>
-    public static bool IsUnlabeledDisconnection(this Exception exception) =>
+    /// <summary>Returns whether this is an unwrapped error from StackExchange.Redis 2 for a connection that closed in a write.</summary>
+    public static bool IsRawConnectionError(this Exception exception) =>
         exception is TaskCanceledException or IOException or SocketException
             or InvalidOperationException { Message: "Writing is not allowed after writer was completed." };
 }

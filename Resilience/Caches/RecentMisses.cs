@@ -8,7 +8,7 @@ namespace RedisTopologies.Resilience.Caches;
 internal sealed record Miss(Task Read, int Fills);
 
 /// <summary>Distinguishes fills from updates. A fill is a request's first write of a key that it has just missed.</summary>
-/// <remarks>A request is identified by its trace. Callers without one can't be told apart, so each of their misses allows a fill.</remarks>
+/// <remarks>Requests are identified by their trace ID. Callers without one share a record, which counts their misses.</remarks>
 internal sealed class RecentMisses
 {
     /// <summary>The number of misses in a generation. Two generations are kept, which limits the memory that unfilled misses use.</summary>
@@ -28,14 +28,14 @@ internal sealed class RecentMisses
         {
             Expire();
             var id = (key, Trace: Activity.Current?.RootId);
-            _previous.Remove(id);
-            _current[id] = new(read, id.Trace is null ? (_current.GetValueOrDefault(id)?.Fills ?? 0) + 1 : 1);
+            var earlier = Remove(id);
+            _current[id] = new(read, id.Trace is null && earlier is not null ? earlier.Fills + 1 : 1);
         }
     }
 
-    /// <summary>Removes and returns the current request's miss of a key. Returns null if its write is an update.</summary>
+    /// <summary>Removes and returns the current request's miss of a key, or returns null if it hasn't missed that key.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="all">Whether to forget the other misses of callers without a trace too, because the entry now exists.</param>
+    /// <param name="all">Whether to remove all misses of the key by callers without a trace, instead of only one.</param>
     public Miss? Take(string key, bool all = false)
     {
         if (_current.Count + _previous.Count == 0)
@@ -47,7 +47,8 @@ internal sealed class RecentMisses
         {
             Expire();
             var id = (key, Activity.Current?.RootId);
-            if ((_current.Remove(id, out var miss) || _previous.Remove(id, out miss)) && miss.Fills > 1 && !all)
+            var miss = Remove(id);
+            if (miss is { Fills: > 1 } && !all)
             {
                 _current[id] = miss with { Fills = miss.Fills - 1 };
             }
@@ -55,6 +56,8 @@ internal sealed class RecentMisses
             return miss;
         }
     }
+
+    private Miss? Remove((string, string?) id) => _current.Remove(id, out var miss) || _previous.Remove(id, out miss) ? miss : null;
 
     private void Expire()
     {

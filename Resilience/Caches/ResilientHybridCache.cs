@@ -2,7 +2,8 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Throws the failures that HybridCache hides in updates of disposable entries, and attempts all of their removals.</summary>
+/// <summary>Decorates HybridCache so that failed updates and removals of disposable entries are reported and replayed.</summary>
+/// <remarks>HybridCache itself only logs a failed write, and stops a batch of removals at the first failure.</remarks>
 internal class ResilientHybridCache(HybridCache inner, KeyRules rules) : HybridCache
 {
     /// <summary>The number of removals in flight, so that a large batch doesn't delay other commands.</summary>
@@ -41,7 +42,7 @@ internal class ResilientHybridCache(HybridCache inner, KeyRules rules) : HybridC
     public override ValueTask RemoveByTagAsync(IEnumerable<string> tags, CancellationToken cancellationToken = default) =>
         RemoveAllAsync(tags, tag => inner.RemoveByTagAsync(tag, cancellationToken).AsTask());
 
-    /// <summary>Attempts every disposable key or tag. The others run in order until one fails, as they do in HybridCache.</summary>
+    /// <summary>Removes every disposable key or tag, even after a failure. Then removes the others in order, until one fails.</summary>
     private async ValueTask RemoveAllAsync(IEnumerable<string>? names, Func<string, Task> remove)
     {
         var (groups, result) = ((names ?? []).ToLookup(rules.IsDisposable), Task.CompletedTask);

@@ -35,7 +35,7 @@ internal sealed class ResilientOutputCache(OutputCacheIndex index, CacheGuard gu
         var (copy, tagsCopy) = (value.ToArray(), tags.ToArray());
         var miss = guard.Misses.Take(key);
 
-        // In a cluster, a tag can be on a shard that's down.
+        // Skip the write if a tag's server is bypassed. In a cluster, that can be a different server from the response's.
         return Array.Exists(tagsCopy, tag => guard.Connection.IsRedisKeyBypassed(index.TagKey(tag)))
             ? default
             : new(guard.FillAsync(key, miss, WriteAsync, OnUnwritten, hasTags: tagsCopy.Length > 0, cancellationToken));
@@ -43,7 +43,7 @@ internal sealed class ResilientOutputCache(OutputCacheIndex index, CacheGuard gu
         Task WriteAsync() => Task.WhenAll(
             index.Store.SetAsync(key, copy, tagsCopy, validFor, CancellationToken.None).AsTask(), index.TagAsync(key, tagsCopy, validFor));
 
-        // A failed write might have stored the response without its tags, and no eviction would find it.
+        // Delete a tagged response after a failed write. It might be stored without its tags, where no eviction would find it.
         void OnUnwritten(bool wasSent)
         {
             if (wasSent && tagsCopy.Length > 0)

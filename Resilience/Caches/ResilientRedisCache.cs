@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.IO.Hashing;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
@@ -7,7 +6,7 @@ using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Guards the disposable keys of a Redis distributed cache. All other keys pass through.</summary>
+/// <summary>Sends calls for disposable keys through a <see cref="CacheGuard"/>, and all other calls to the inner cache.</summary>
 /// <remarks>The class derives from <see cref="RedisCache"/> only so that an app's cast still succeeds.</remarks>
 internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions settings, CacheGuard guard, KeyRules keys)
     : RedisCache(settings), IBufferDistributedCache, IDisposable
@@ -21,12 +20,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
 
     private readonly Func<string, Task<byte[]?>> _read = key => inner.GetAsync(key, CancellationToken.None);
     private readonly Func<string, Task<byte[]?>> _readInline = key => RunInline(() => inner.Get(key));
-
-    /// <summary>The read of the marker that applies to all entries. HybridCache starts it once, and ignores it until it's done.</summary>
-    private Task _wildcard = Task.CompletedTask;
-
-    /// <summary>Completes when that read has been handed to the inner cache. Without this class, it precedes all other reads.</summary>
-    private Task _wildcardStarted = Task.CompletedTask;
+    private readonly TagMarkers _markers = new(inner, guard);
 
     public RedisCache Inner => inner;
 
@@ -34,16 +28,16 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
 
     public bool OwnsInner { get; set; }
 
-    /// <summary>Gets or sets whether the caller announces its updates, as <see cref="ResilientHybridCache"/> does.</summary>
+    /// <summary>Gets or sets whether the only caller is a <see cref="ResilientHybridCache"/>, which identifies its updates.</summary>
     public bool KnowsUpdates { get; set; }
 
     byte[]? IDistributedCache.Get(string key) => keys.IsDisposable(key)
         ? guard.ReadAsync(key, CanRunInline() ? _readInline : _read, isLookup: true, default).GetAwaiter().GetResult()
-        : Plain(() => inner.Get(key));
+        : PassThrough(() => inner.Get(key));
 
-    public new Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
-        keys.IsDisposable(key) ? guard.ReadAsync(key, _wildcard.IsCompleted ? _read : ReadWithWildcardAsync, isLookup: true, token)
-        : GetPlainAsync(key, token);
+    public new Task<byte[]?> GetAsync(string key, CancellationToken token = default) => keys.IsDisposable(key)
+        ? guard.ReadAsync(key, _markers.WildcardRead.IsCompleted ? _read : ReadAfterWildcardAsync, isLookup: true, token)
+        : GetUndeclaredAsync(key, token);
 
     bool IBufferDistributedCache.TryGet(string key, IBufferWriter<byte> destination) =>
         TryCopy(((IDistributedCache)this).Get(key), destination);
@@ -51,64 +45,44 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     async ValueTask<bool> IBufferDistributedCache.TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token) =>
         TryCopy(await GetAsync(key, token).ConfigureAwait(false), destination);
 
-    void IDistributedCache.Set(string key, byte[] value, DistributedCacheEntryOptions options)
+    void IDistributedCache.Set(string key, byte[] value, DistributedCacheEntryOptions options) => Set(key, ToSequence(value), options);
+
+    public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
     {
-        if (keys.IsDisposable(key))
-        {
-            WriteAsync(key, value, options, isInline: CanRunInline(), default).GetAwaiter().GetResult();
-        }
-        else
-        {
-            Plain(WithoutResult(() => inner.Set(key, value, options)));
-        }
+        ArgumentNullException.ThrowIfNull(options);
+        var copy = value.ToArray();
+        Run(key, () => inner.Set(key, copy, options), () => inner.SetAsync(key, copy, options),
+            write => WriteAsync(key, copy, write, default));
     }
 
-    void IBufferDistributedCache.Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
-        ((IDistributedCache)this).Set(key, value.ToArray(), options);
+    Task IDistributedCache.SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token) =>
+        SetAsync(key, ToSequence(value), options, token).AsTask();
 
-    public new Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        keys.IsDisposable(key) ? WriteAsync(key, value, options, isInline: false, token)
-        : key is not null && KeyRules.IsMarker(key) && keys.IsDisposable(key[KeyRules.MarkerPrefix.Length..])
-            ? RemoveTagAsync(key, [.. value], options, token)
-        : PlainAsync(() => inner.SetAsync(key!, value, options, token));
-
-    ValueTask IBufferDistributedCache.SetAsync(
-        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token) =>
-        new(SetAsync(key, value.ToArray(), options, token));
-
-    void IDistributedCache.Remove(string key)
+    public ValueTask SetAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
-        if (keys.IsDisposable(key))
-        {
-            var send = CanRunInline() ? () => RunInline(() => inner.Remove(key)) : Deletion(key).Replay;
-            guard.InvalidateAsync(send, Deletion(key), default).GetAwaiter().GetResult();
-        }
-        else
-        {
-            Plain(WithoutResult(() => inner.Remove(key)));
-        }
+        ArgumentNullException.ThrowIfNull(options);
+
+        // Copy the value, because the write can outlive this call.
+        var copy = value.ToArray();
+        return new(keys.IsDisposable(key) ? WriteAsync(key, copy, () => inner.SetAsync(key, copy, options, CancellationToken.None), token)
+            : keys.IsDisposable(TagMarkers.GetTag(key)) ? _markers.WriteAsync(key, copy, options, token)
+            : PassThroughAsync(() => inner.SetAsync(key, copy, options, token)));
     }
+
+    void IDistributedCache.Remove(string key) =>
+        Run(key, () => inner.Remove(key), Deletion(key).Replay, send => guard.InvalidateAsync(send, Deletion(key), default));
 
     Task IDistributedCache.RemoveAsync(string key, CancellationToken token) => keys.IsDisposable(key) && Deletion(key) is var deletion
         ? guard.InvalidateAsync(deletion.Replay, deletion, token)
-        : PlainAsync(() => inner.RemoveAsync(key, token));
+        : PassThroughAsync(() => inner.RemoveAsync(key, token));
 
-    void IDistributedCache.Refresh(string key)
-    {
-        if (keys.IsDisposable(key))
-        {
-            guard.ReadAsync(key, CanRunInline() ? _ => RunInline(() => inner.Refresh(key)) : SendRefreshAsync, isLookup: false, default)
-                .GetAwaiter().GetResult();
-        }
-        else
-        {
-            Plain(WithoutResult(() => inner.Refresh(key)));
-        }
-    }
+    void IDistributedCache.Refresh(string key) =>
+        Run(key, () => inner.Refresh(key), () => inner.RefreshAsync(key), send => RefreshAsync(key, send, default));
 
     Task IDistributedCache.RefreshAsync(string key, CancellationToken token) => keys.IsDisposable(key)
-        ? guard.ReadAsync(key, SendRefreshAsync, isLookup: false, token)
-        : PlainAsync(() => inner.RefreshAsync(key, token));
+        ? RefreshAsync(key, () => inner.RefreshAsync(key, CancellationToken.None), token)
+        : PassThroughAsync(() => inner.RefreshAsync(key, token));
 
     void IDisposable.Dispose()
     {
@@ -116,19 +90,13 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         (OwnsInner ? inner : null)?.Dispose();
     }
 
+    private static ReadOnlySequence<byte> ToSequence(byte[] value) => new(value ?? throw new ArgumentNullException(nameof(value)));
+
     private static bool TryCopy(byte[]? value, IBufferWriter<byte> destination)
     {
         destination.Write(value);
         return value is not null;
     }
-
-    private static Func<byte[]?> WithoutResult(Action call) => () =>
-    {
-        call();
-        return null;
-    };
-
-    private static Task<byte[]?> RunInline(Action call) => RunInline(WithoutResult(call));
 
     private static Task<byte[]?> RunInline(Func<byte[]?> call)
     {
@@ -146,81 +114,89 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     /// <summary>Returns whether a synchronous call can run on the caller's thread, where only the client's timeout applies.</summary>
     private bool CanRunInline() => !_hasThreadFailed && guard.Connection.IsCreated();
 
-    /// <summary>Makes a synchronous call for an undeclared key, which never fails fast.</summary>
-    private byte[]? Plain(Func<byte[]?> call)
+    /// <summary>Makes a synchronous call that has no result.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="call">The call to the inner cache.</param>
+    /// <param name="callAsync">The asynchronous equivalent, which is used if the call can't run on the caller's thread.</param>
+    /// <param name="guarded">Passes either one to the guard, if the key is disposable.</param>
+    private void Run(string key, Action call, Func<Task> callAsync, Func<Func<Task>, Task> guarded)
     {
-        guard.Connection.WaitOutFailFastAsync().GetAwaiter().GetResult();
+        if (keys.IsDisposable(key))
+        {
+            guarded(CanRunInline() ? () => RunInline(Call) : callAsync).GetAwaiter().GetResult();
+        }
+        else
+        {
+            PassThrough(Call);
+        }
+
+        byte[]? Call()
+        {
+            call();
+            return null;
+        }
+    }
+
+    /// <summary>Makes a call for an undeclared key. It waits for a lost connection even if the app has set FailFast.</summary>
+    private byte[]? PassThrough(Func<byte[]?> call)
+    {
+        guard.Connection.WaitWhileFailingFastAsync().GetAwaiter().GetResult();
         try
         {
             return call();
         }
-        catch (Exception exception) when (exception.IsUnlabeledDisconnection())
+        catch (Exception exception) when (exception.IsRawConnectionError() && guard.Connection.IsCreated())
         {
             throw new RedisConnectionException(ConnectionFailureType.SocketClosed, "The connection to Redis was lost.", exception);
         }
     }
 
-    private async Task PlainAsync(Func<Task> call)
+    /// <inheritdoc cref="PassThrough"/>
+    private async Task PassThroughAsync(Func<Task> call)
     {
-        await guard.Connection.WaitOutFailFastAsync().ConfigureAwait(false);
+        await guard.Connection.WaitWhileFailingFastAsync().ConfigureAwait(false);
         await call().ConfigureAwait(false);
     }
 
-    /// <summary>Reads an undeclared key or a tag marker. The result is always Redis's own.</summary>
-    private Task<byte[]?> GetPlainAsync(string key, CancellationToken token)
+    /// <summary>Reads an undeclared key or a tag marker. A failure is thrown, and is never treated as a miss.</summary>
+    private Task<byte[]?> GetUndeclaredAsync(string key, CancellationToken token)
     {
-        if (key is null || !KeyRules.IsMarker(key) || !keys.DeclaresAnything)
-        {
-            return ReadAsync(_wildcardStarted);
-        }
-
-        // HybridCache reads markers for disposable entries too, so that must not block while the client first connects.
-        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var read = guard.Connection.Start(_ =>
-        {
-            var pending = ReadAsync(Task.CompletedTask);
-            started.SetResult();
-            return pending;
-        }, key);
-        (_wildcard, _wildcardStarted) = key == KeyRules.MarkerPrefix + "*" ? (read, started.Task) : (_wildcard, _wildcardStarted);
-        return read;
+        return keys.DeclaresAnything && TagMarkers.GetTag(key) is not null
+            ? _markers.ReadAsync(key, () => ReadAsync(Task.CompletedTask))
+            : ReadAsync(_markers.WildcardStarted);
 
         async Task<byte[]?> ReadAsync(Task after)
         {
             await after.ConfigureAwait(false);
-            await guard.Connection.WaitOutFailFastAsync().ConfigureAwait(false);
-            return await inner.GetAsync(key!, token).ConfigureAwait(false);
+            await guard.Connection.WaitWhileFailingFastAsync().ConfigureAwait(false);
+            return await inner.GetAsync(key, token).ConfigureAwait(false);
         }
     }
 
-    private async Task<byte[]?> SendRefreshAsync(string key)
+    private async Task<byte[]?> ReadAfterWildcardAsync(string key)
     {
-        await inner.RefreshAsync(key, CancellationToken.None).ConfigureAwait(false);
-        return null;
-    }
-
-    private async Task<byte[]?> ReadWithWildcardAsync(string key)
-    {
-        await _wildcard.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _markers.WildcardRead.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await _read(key).ConfigureAwait(false);
     }
 
-    private Task WriteAsync(string key, byte[] value, DistributedCacheEntryOptions options, bool isInline, CancellationToken token)
+    private Task<byte[]?> RefreshAsync(string key, Func<Task> send, CancellationToken token)
     {
-        ArgumentNullException.ThrowIfNull(value);
-        ArgumentNullException.ThrowIfNull(options);
-        var update = ResilientHybridCache.FindUpdate(key);
-        var miss = guard.Misses.Take(key);
-        var isFill = miss is not null && update is null;
+        return guard.ReadAsync(key, SendAsync, isLookup: false, token);
 
-        // Copy the value if the write can outlive this call.
-        var bytes = isFill || guard.Defers || token.CanBeCanceled ? [.. value] : value;
-        Func<Task> write = isInline
-            ? () => RunInline(() => inner.Set(key, bytes, options))
-            : () => inner.SetAsync(key, bytes, options, CancellationToken.None);
-        if (isFill)
+        async Task<byte[]?> SendAsync(string _)
         {
-            return guard.FillAsync(key, miss, write, _ => Compare(key, bytes), hasTags: false, token);
+            await send().ConfigureAwait(false);
+            return null;
+        }
+    }
+
+    /// <summary>Writes a disposable entry as a fill if the request has just missed it, and as an update otherwise.</summary>
+    private Task WriteAsync(string key, byte[] value, Func<Task> write, CancellationToken token)
+    {
+        var (update, miss) = (ResilientHybridCache.FindUpdate(key), guard.Misses.Take(key));
+        if (update is null && miss is not null)
+        {
+            return guard.FillAsync(key, miss, write, _ => CompareLater(key, value), hasTags: false, token);
         }
 
         var result = guard.UpdateAsync(write, Deletion(key), token);
@@ -228,8 +204,9 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         return result;
     }
 
-    /// <summary>Deletes the stored value later if it differs from an unwritten fill, because that fill might have been an update.</summary>
-    private void Compare(string key, byte[] value)
+    /// <summary>Queues a comparison of an unwritten value with the stored one, which is deleted if they differ.</summary>
+    /// <remarks>An app that reads, modifies, and writes an entry looks the same as one that fills it.</remarks>
+    private void CompareLater(string key, byte[] value)
     {
         if (!KnowsUpdates && XxHash128.HashToUInt128(value) is var hash)
         {
@@ -241,36 +218,6 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
                 }
             }));
         }
-    }
-
-    /// <summary>Writes the marker of a HybridCache tag. A replay has the original time, and never replaces a later one.</summary>
-    private Task RemoveTagAsync(string key, byte[] marker, DistributedCacheEntryOptions options, CancellationToken token)
-    {
-        return guard.InvalidateAsync(SendAsync, new(key, ReplayAsync), token);
-
-        Task SendAsync() => inner.SetAsync(key, marker, options, CancellationToken.None);
-
-        async Task ReplayAsync()
-        {
-            var stored = await _read(key).ConfigureAwait(false);
-            if (GetTime(stored) > GetTime(marker))
-            {
-                return;
-            }
-
-            // RedisCache has no conditional write, so this writes its format directly.
-            var (database, name) = guard.Connection.Locate(key);
-            var transaction = database.CreateTransaction();
-            transaction.AddCondition(stored is null ? Condition.HashNotExists(name, "data") : Condition.HashEqual(name, "data", stored));
-            var write = Task.WhenAll(
-                transaction.HashSetAsync(name, [new("absexp", -1), new("sldexp", -1), new("data", marker)]),
-                transaction.KeyExpireAsync(name, options.AbsoluteExpirationRelativeToNow));
-
-            // The write is canceled if the marker has changed, and the replay is then repeated.
-            await Task.WhenAll(transaction.ExecuteAsync(), write).ConfigureAwait(false);
-        }
-
-        static long GetTime(byte[]? value) => BinaryPrimitives.TryReadInt64LittleEndian(value, out var ticks) ? ticks : 0;
     }
 
     private Invalidation Deletion(string key) => new(key, () => inner.RemoveAsync(key, CancellationToken.None));

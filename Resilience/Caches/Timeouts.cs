@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace RedisTopologies.Resilience.Caches;
 
-/// <summary>Ends the waits for one cache's slow operations. One loop serves all of them, because a timer for each call is costly.</summary>
+/// <summary>Times out the operations of one cache. A single loop checks all of them, because a timer for each call is costly.</summary>
 /// <remarks>Time is counted in iterations, so that a paused or starved process doesn't blame Redis for its own delay.</remarks>
 /// <param name="timeout">How long an operation can take.</param>
 /// <param name="isReceiving">Returns whether replies are still arriving from a key's server, which extends the wait.</param>
@@ -17,7 +17,7 @@ internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
     private int _isRunning;
 
     /// <summary>Waits until an operation completes, it times out, or the token is canceled. Never throws.</summary>
-    /// <remarks>The key is null if the operation uses several servers. Its wait is then never extended.</remarks>
+    /// <remarks>Pass a null key if the operation uses several servers. Arriving replies then don't extend the timeout.</remarks>
     public Wait WaitAsync(Task operation, string? key, CancellationToken token) => new(this, operation, key, token);
 
     private async Task RunAsync()
@@ -84,7 +84,7 @@ internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
 
         private void OnOperationCompleted()
         {
-            // Observe a late failure, and release the result, which the queue would keep alive.
+            // Observe any exception. Then drop the task, so that the queue doesn't keep its result in memory until the next check.
             (_, _operation) = (_operation.Exception, Task.CompletedTask);
             Resume();
         }

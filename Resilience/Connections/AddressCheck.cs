@@ -8,19 +8,19 @@ namespace RedisTopologies.Resilience.Connections;
 /// <summary>Tests an address on a separate connection, so that the app's connection is replaced only if that helps.</summary>
 internal static class AddressCheck
 {
-    /// <summary>The name of the temporary multiplexers, which get no watchdog.</summary>
+    /// <summary>The client name of the test connections. Multiplexers with this name aren't watched.</summary>
     public const string ClientName = "redis-resilience-probe";
 
-    /// <summary>The least time that a check gets, because some libraries use timeouts that a new connection rarely meets.</summary>
+    /// <summary>The minimum timeout of a check. Some libraries configure timeouts that are too short for a new connection.</summary>
     private const int MinTimeoutMilliseconds = 5000;
 
-    /// <summary>How long a health check waits for a rejection. It's enough for a TLS handshake with another region.</summary>
+    /// <summary>The timeout for testing credentials. It's long enough for a TLS handshake with another region.</summary>
     private const int RejectionTimeoutMilliseconds = 2000;
 
     /// <summary>The number of keys that are tried to find one on a given shard.</summary>
     private const int KeyVariants = 4096;
 
-    /// <summary>Connects with the app's settings. Returns whether the server is a primary, or null if it's stalled.</summary>
+    /// <summary>Connects with the app's settings. Returns whether the server is a primary, or null if it doesn't respond.</summary>
     public static async Task<bool?> IsPrimaryAsync(ConfigurationOptions settings, EndPoint endpoint)
     {
         try
@@ -43,7 +43,7 @@ internal static class AddressCheck
         }
     }
 
-    /// <summary>Returns whether a server rejects the app's credentials. The app's own first connection takes five seconds to say.</summary>
+    /// <summary>Returns whether the server rejects the app's credentials. The app's own client takes five seconds to report that.</summary>
     public static async Task<bool> IsRejectedAsync(ConfigurationOptions settings)
     {
         try
@@ -54,7 +54,7 @@ internal static class AddressCheck
         }
         catch (Exception exception)
         {
-            // Sentinels can have other credentials than their servers.
+            // Ignore a rejection by a sentinel, which can require different credentials from the data nodes.
             return settings.ServiceName is null && IsRejection(exception.InnerException);
         }
     }
@@ -74,7 +74,7 @@ internal static class AddressCheck
         return options;
     }
 
-    /// <summary>Waits while the server has paused writes, as it does in a failover. PFCOUNT is paused too, but changes nothing.</summary>
+    /// <summary>Waits until the server accepts writes. CLIENT PAUSE WRITE also blocks PFCOUNT, which writes nothing here.</summary>
     private static async Task WaitForWritesAsync(IServer server)
     {
         var key = Enumerable.Range(0, KeyVariants).Select(number => (RedisKey)FormattableString.Invariant($"{number}:{ClientName}"))

@@ -1,7 +1,7 @@
 namespace RedisTopologies.Resilience.Connections;
 
-/// <summary>Decides when disposable entries skip a server. It's advanced once in each tick.</summary>
-/// <remarks>A late probe isn't enough, because it might be queued behind a burst. The server must also have stalled.</remarks>
+/// <summary>A circuit breaker for one server. While it's active, disposable entries are misses and aren't sent to Redis.</summary>
+/// <remarks>A slow probe activates it only if the server has also stalled, because the probe might be queued behind a burst.</remarks>
 internal sealed class Bypass
 {
     /// <summary>How long a server must be healthy again. This gives other instances time to reconnect and replay their removals.</summary>

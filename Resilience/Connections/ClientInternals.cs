@@ -55,7 +55,7 @@ internal static class ClientInternals
             ? new(bridge)
             : null;
 
-    /// <summary>A logical connection, which outlives its sockets.</summary>
+    /// <summary>The client's PhysicalBridge, which represents one connection to a server across reconnections.</summary>
     internal readonly record struct Bridge(object Instance)
     {
         public Socket? Socket => Physical!.GetValue(Instance) is { } connection ? (Socket?)SocketField!.GetValue(connection) : null;
@@ -66,10 +66,10 @@ internal static class ClientInternals
         /// <summary>Starts a connection attempt, unless the bridge is connected or already connecting.</summary>
         public void Connect() => TryConnect!.Invoke(Instance, [null]);
 
-        /// <summary>Sends the client's own keep-alive command. The public API can't choose a subscription connection.</summary>
+        /// <summary>Sends the client's keep-alive command. The public API can't ping a specific subscription connection.</summary>
         public void Ping() => KeepAlive!.Invoke(Instance, [true]);
 
-        /// <summary>Sends new commands on a new socket. The current one stays open, and still receives its replies.</summary>
+        /// <summary>Makes the client open a new socket for new commands. The old socket stays open for its replies.</summary>
         /// <returns>A function that counts the replies that the old socket is waiting for.</returns>
         public Func<int> Detach()
         {

@@ -18,7 +18,7 @@ internal static class ConnectionRegistration
         services.AddSingleton<IStartupFilter>(new RequestOwner(host));
         services.PostConfigureAll<ConfigurationOptions>(options => MultiplexerDiscovery.Observe(options, host));
 
-        // Register the host late, so that a service provider that the app builds for its own use can't dispose it.
+        // Add the ConnectionHost only when the app is built. A temporary provider from BuildServiceProvider would otherwise dispose it.
         BuildHook.Add(services, built =>
         {
             built.AddSingleton(host.Bind).Insert(0, ServiceDescriptor.Singleton<IHostedService>(host.Bind));
@@ -49,7 +49,7 @@ internal static class ConnectionRegistration
         }
     }
 
-    /// <summary>Attributes the multiplexers that a request creates to its host. Requests don't inherit the startup context.</summary>
+    /// <summary>Makes the host the owner of multiplexers that are created in requests, which don't inherit async-local values.</summary>
     private sealed class RequestOwner(ConnectionHost host) : IStartupFilter
     {
         public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(handle => context =>

@@ -47,7 +47,7 @@ internal static class Hosts
         }
     }
 
-    /// <summary>Watches a multiplexer for the host whose code created it. If that's unknown, every host has to use the package.</summary>
+    /// <summary>Watches a multiplexer for the host that created it. If that's unknown, all hosts must use the package.</summary>
     public static void Adopt(ConnectionMultiplexer multiplexer)
     {
         if (Current.Value is { IsDisposed: false } owner)

@@ -6,7 +6,7 @@ namespace RedisTopologies.Resilience.Connections;
 
 /// <summary>Finds the multiplexers that libraries create, which aren't in the host's container.</summary>
 /// <remarks>
-/// The client reports a new multiplexer only to its provider of defaults. Each provider here stands in for the built-in one that it
+/// The client reports a new multiplexer only to its DefaultOptionsProvider. Each provider here replaces the built-in one that it
 /// derives from, and changes none of its values. An endpoint that has any other provider keeps it.
 /// </remarks>
 internal static class MultiplexerDiscovery
@@ -27,10 +27,10 @@ internal static class MultiplexerDiscovery
         }
     }
 
-    /// <summary>Reports the multiplexers of an Aspire client, including the one that it creates for its sentinels.</summary>
+    /// <summary>Arranges for an Aspire client's multiplexers to be watched, including the one that connects to its sentinels.</summary>
     public static void Observe(ConfigurationOptions options, ConnectionHost host)
     {
-        // This provider differs from the built-in one only in AbortOnConnectFail.
+        // Replace Aspire's provider, and keep its only custom default, AbortOnConnectFail, as an explicit setting.
         if (options.EndPoints.Count > 0 && options.Defaults.GetType().Name == "AspireDefaultOptionsProvider")
         {
             (options.AbortOnConnectFail, options.Defaults) = (options.AbortOnConnectFail, new Plain(host));
@@ -70,7 +70,7 @@ internal static class MultiplexerDiscovery
 
     private sealed class Plain(ConnectionHost? host) : DefaultOptionsProvider
     {
-        // Stay out of Aspire's client integration, in any host. It applies its own defaults only in place of the built-in provider.
+        // Don't match when Aspire's client integration is the caller. It applies its defaults only if it gets the built-in provider.
         public override bool IsMatch(EndPoint endpoint) => Replaces<DefaultOptionsProvider>(endpoint)
             && Environment.StackTrace is var callers && callers.Contains("StackExchange.Redis.", StringComparison.Ordinal)
             && !callers.Contains("AspireRedisExtensions", StringComparison.Ordinal);

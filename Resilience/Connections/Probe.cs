@@ -9,14 +9,15 @@ internal sealed class Probe(ConfigurationOptions options)
     /// <summary>The trace of all probes, whose spans are never exported.</summary>
     private static readonly ActivityTraceId HiddenTrace = CreateHiddenTrace();
 
-    /// <summary>The commands that aren't sent. An app that disables INFO might use a proxy that disconnects on unknown commands.</summary>
+    /// <summary>The commands to skip. If the app disables INFO, it might use a proxy that disconnects on ROLE or HELLO.</summary>
     private readonly HashSet<string> _denied =
         options.CommandMap.ToString().Contains("$INFO=", StringComparison.Ordinal) ? ["ROLE", "HELLO"] : [];
 
-    /// <summary>Gets false if the server denies PING, and null until that's known. The client disconnects if its own PING fails.</summary>
+    /// <summary>Gets whether the server permits PING, or null if no PING has been sent yet.</summary>
+    /// <remarks>The client closes a connection on which its own PING is denied, so the watchdog must not trigger one then.</remarks>
     public bool? CanPing { get; private set; }
 
-    /// <summary>Tests the connection. Returns whether the server is a primary, or null if it doesn't say.</summary>
+    /// <summary>Tests the connection. Returns whether the server is a primary, or null if its role is unavailable.</summary>
     public async Task<bool?> SendAsync(IServer server)
     {
         using var activity = new Activity(nameof(Probe));

@@ -1,6 +1,6 @@
 namespace RedisTopologies.Resilience.Connections;
 
-/// <summary>Repeats an action while a condition holds, less often the longer it has held. It's advanced once in each tick.</summary>
+/// <summary>Schedules a repeated action with a growing interval while a condition holds. Call it once in each watchdog tick.</summary>
 /// <param name="minSeconds">The first interval between two repetitions.</param>
 /// <param name="maxSeconds">The longest interval.</param>
 internal sealed class Schedule(double minSeconds, double maxSeconds)
@@ -8,7 +8,7 @@ internal sealed class Schedule(double minSeconds, double maxSeconds)
     /// <summary>The interval of a watchdog, which limits how soon it can react.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The ratio of a fault's age to the interval. An interval of half a second starts to grow after 30 seconds.</summary>
+    /// <summary>The divisor that turns a condition's duration into an interval. For example, the interval is 1 s after a minute.</summary>
     private const int AgeToInterval = 60;
 
     private TimeSpan _age, _next;

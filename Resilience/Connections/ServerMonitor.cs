@@ -12,7 +12,7 @@ internal sealed class ServerMonitor(ConfigurationOptions options)
     private readonly Schedule _reconnections = new(minSeconds: 0.5, maxSeconds: 1.5);
     private readonly Schedule _demotionChecks = new(minSeconds: 0.5, maxSeconds: 30);
 
-    /// <summary>The checks of a server that has always been a replica. They're rare, because the app might want a replica.</summary>
+    /// <summary>The address checks for a server that has always been a replica. They're infrequent, because that can be intended.</summary>
     private readonly Schedule _replicaChecks = new(minSeconds: 5, maxSeconds: 60);
 
     private Probe _probe = new(options);
@@ -23,7 +23,7 @@ internal sealed class ServerMonitor(ConfigurationOptions options)
     private bool _hasResponded;
     private long? _socket;
 
-    /// <summary>Gets or sets whether the server has said that it's a primary. It's null if it hasn't said so on this socket.</summary>
+    /// <summary>Gets or sets whether the server reports that it's a primary, or null if it hasn't reported a role on this socket.</summary>
     public bool? ReportsPrimary { get; set; }
 
     /// <summary>Gets whether this is or was the client's primary.</summary>
@@ -93,7 +93,7 @@ internal sealed class ServerMonitor(ConfigurationOptions options)
     }
 
     /// <summary>Returns whether a new connection got a response while an existing one stayed silent.</summary>
-    /// <remarks>The result is delayed by a tick. If the server had only stalled, it answers the old connection in that time.</remarks>
+    /// <remarks>The result is delayed by one tick, so that a server that was only stalled can reply on the old connection.</remarks>
     public bool IsOnlyConnectionDead(IServer server, bool isSuspect)
     {
         var hadResponded = isSuspect && _hasResponded;

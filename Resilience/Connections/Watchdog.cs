@@ -77,7 +77,7 @@ internal sealed class Watchdog
     public bool IsBypassed(string key) =>
         _multiplexer.TryGetTarget(out var multiplexer) && GetOwner(multiplexer, key) is { } owner && Monitor(owner).Bypass.IsActive;
 
-    /// <summary>Returns whether bytes have arrived from a key's server within a period.</summary>
+    /// <summary>Returns whether the server that owns a key has sent any data within the specified period.</summary>
     public bool IsReceiving(string key, TimeSpan period) => _multiplexer.TryGetTarget(out var multiplexer)
         && GetOwner(multiplexer, key) is var owner
         && Array.Find(GetServers(multiplexer), server => server.EndPoint.Equals(owner)) is { } found
@@ -94,7 +94,7 @@ internal sealed class Watchdog
         IsStopped = true;
     }
 
-    // After a Sentinel failover, the client can list an endpoint twice. It uses the later entry.
+    // GetServers can return an endpoint twice after a Sentinel failover. Keep the last entry, which is the one that the client uses.
     private static IServer[] GetServers(ConnectionMultiplexer multiplexer) =>
         [.. multiplexer.GetServers().GroupBy(server => server.EndPoint).Select(entries => entries.Last())];
 
@@ -124,18 +124,22 @@ internal sealed class Watchdog
     {
         _hasConnected |= multiplexer.IsConnected;
         _layout = servers.Where(server => server is { IsConnected: true, ServerType: ServerType.Cluster })
-            .OrderBy(server => Monitor(server).SilentFor).Select(server => server.ClusterConfiguration).FirstOrDefault();
+            .OrderBy(server => Monitor(server).SilentFor).Select(server => server.ClusterConfiguration)
+            .FirstOrDefault(layout => layout?.Nodes.Any(node => node.Slots.Count > 0) is true);
         foreach (var _ in servers.Where(server => Monitor(server).Observe(server, Host.Options.CacheTimeout)))
         {
             Host.CountReconnection(_faults is [.., var fault] ? fault : Outage);
         }
 
         _readFrom = servers.MinBy(server => (!server.IsConnected, server.IsReplica))!.EndPoint;
-        var owners = _layout?.Nodes.Where(node => node is { IsReplica: false, Slots.Count: > 0 }).Select(node => node.EndPoint!).ToArray()
-            ?? [_readFrom];
-        HasBypass = owners.Any(owner => Monitor(owner).Bypass.IsActive);
-        var primaries = servers.Count(server => Monitor(server).IsPrimary(server) && Monitor(server).SilentFor < CommandTimeout / 2);
-        var hasPrimaries = primaries >= owners.Length;
+        var shards = _layout?.Nodes.Where(node => node is { IsReplica: false, Slots.Count: > 0 }).ToArray();
+        HasBypass = shards?.Any(shard => Monitor(shard.EndPoint!).Bypass.IsActive) ?? Monitor(_readFrom).Bypass.IsActive;
+
+        // The layout can predate a failover, so accept any member of a shard that reports that it's a primary.
+        var primaries = servers.Where(server => Monitor(server).IsPrimary(server) && Monitor(server).SilentFor < CommandTimeout / 2)
+            .Select(server => server.EndPoint).ToHashSet();
+        var hasPrimaries = shards?.All(shard => shard.Children.Append(shard).Any(member => primaries.Contains(member.EndPoint!)))
+            ?? primaries.Count > 0;
         var isDown = !multiplexer.IsConnected || (!hasPrimaries && servers.Any(server => !server.IsConnected && !server.IsReplica));
         TrackOutage(isDown, isHandshake: multiplexer.IsConnecting && !_faults.Contains(Silence));
         Refresh(multiplexer, servers);
@@ -150,7 +154,7 @@ internal sealed class Watchdog
                 Monitor(server).Reconnect(server);
             }
 
-            // A probe that times out makes the client check for a dead socket. That mustn't end a longer synchronous command.
+            // Skip probes if synchronous commands can run much longer. A probe's timeout could make the client close their socket.
             if (_options.SyncTimeout <= (long)_options.AsyncTimeout * DeadSocketTimeouts)
             {
                 Monitor(server).SendProbes(server);
@@ -175,7 +179,7 @@ internal sealed class Watchdog
         _downFor = isDown ? _downFor + Schedule.Tick : TimeSpan.Zero;
         _isOutage = isDown && (_isOutage || _downFor > CommandTimeout * (isHandshake ? 1 : BlipShare));
 
-        // A library might subscribe only once at startup, so its commands keep waiting until it has connected.
+        // Don't fail fast before a library's first connection. It might subscribe only once, at startup.
         SetFailsFast(_isOutage && Host.Options.FailFast && IsOwned && (IsRegistered || _hasConnected) && CommandTimeout > ShortTimeout);
     }
 
@@ -190,7 +194,7 @@ internal sealed class Watchdog
     /// <summary>Makes the client read the roles and the cluster layout again if they're out of date.</summary>
     private void Refresh(ConnectionMultiplexer multiplexer, IServer[] servers)
     {
-        // If the only server has become a replica, the client can't act on that.
+        // Refresh if a server's reported role differs from the client's. A single demoted server is handled by FollowIfDemoted.
         var isStale = servers.Any(server => server.IsConnected && Monitor(server).ReportsPrimary == server.IsReplica
             && (server.IsReplica || servers.Length > 1));
 
@@ -198,7 +202,7 @@ internal sealed class Watchdog
         _needsRefresh |= _refreshes.IsDue(isStale) || _refresh is { Exception: null, IsCompletedSuccessfully: true, Result: false };
         if (_needsRefresh || _refresh is { IsCompleted: false })
         {
-            // A refresh waits for every connection attempt, which would take five seconds for a frozen server.
+            // Abort attempts to reconnect to replaced servers, because a refresh waits up to five seconds for them.
             Array.ForEach(servers, server => Monitor(server).AbortAbandonedAttempt(server));
         }
 
@@ -216,7 +220,7 @@ internal sealed class Watchdog
         var isSuspect = monitor.SilentFor >= CommandTimeout / 2;
         var isDead = monitor.IsOnlyConnectionDead(server, isSuspect);
 
-        // A stalled server still answers the commands that it has received, so its connection is kept unless the app prefers to fail.
+        // Keep the connection to a stalled server, which still runs the commands that it has received, unless the app set FailFast.
         if (monitor.SilentFor >= limit && (isDead || isSuperseded || (IsOwned && Host.Options.FailFast && monitor.SilentFor >= 2 * limit)))
         {
             monitor.CloseSilent(server, CommandTimeout / 2);

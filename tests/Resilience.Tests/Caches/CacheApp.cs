@@ -79,7 +79,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static void Impatient(RedisResilienceOptions options) => options.CacheTimeout = new RedisResilienceOptions().CacheTimeout;
 
-    /// <summary>Runs a synchronous call on a new thread, because StackExchange.Redis 2 can confuse the calls of one thread.</summary>
+    /// <summary>Runs a synchronous call on a new thread. After a failure, StackExchange.Redis 2 can give a thread a wrong reply.</summary>
     public static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

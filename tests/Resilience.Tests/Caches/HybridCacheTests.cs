@@ -65,9 +65,10 @@ public sealed class HybridCacheTests
     public async Task The_app_gets_one_instance()
     {
         await using var redis = await RedisProcess.StartAsync();
-        using var app = await CacheApp.StartAsync(redis.Endpoint, options => options.CacheKeyPrefixes.Clear());
+        using var app = await CacheApp.StartAsync(redis.Endpoint, options => options.CacheKeyPrefixes.Clear(),
+            builder => builder.Services.AddSingleton<Catalog>());
 
-        Assert.Same(ActivatorUtilities.CreateInstance<Catalog>(app.Host.Services).Cache, app.Get<HybridCache>());
+        Assert.Same(app.Get<Catalog>().Cache, app.Get<HybridCache>());
     }
 
     public sealed record Catalog(HybridCache Cache);

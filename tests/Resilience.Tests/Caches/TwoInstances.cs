@@ -70,7 +70,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         var (builder, logs) = (Host.CreateEmptyApplicationBuilder(settings: null), new RecordedLogs());
         _ = configure is null ? builder : builder.AddRedisResilience(configure);
 
-        // These settings make a command fail at once in an outage, and never otherwise.
+        // Make outcomes independent of timing: commands fail immediately while disconnected, and otherwise don't time out.
         var client = await ConnectionMultiplexer.ConnectAsync(
             $"{_link.Address},abortConnect=false,connectRetry=1,connectTimeout={(_link.Rejects ? 500 : 30000)},syncTimeout=60000",
             options => (options.BacklogPolicy, options.ReconnectRetryPolicy, options.HeartbeatInterval) =
@@ -82,7 +82,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         await app.Host.StartAsync();
         await ConnectAsync(app);
 
-        // The first read creates HybridCache's connection, and the second follows its read of the wildcard tag.
+        // Connect the cache, and then create HybridCache. It reads the "*" tag's marker, and the second read waits for that reply.
         await GetAsync(instance, "first");
         _ = Hybrid(instance);
         return await GetAsync(instance, "second");

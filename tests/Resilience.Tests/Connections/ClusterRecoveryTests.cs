@@ -27,4 +27,27 @@ public sealed class ClusterRecoveryTests
         await app.WritesAsync("a");
         await Task.WhenAll(subscriptions.Select(receives => receives()));
     }
+
+    [Fact]
+    public async Task A_primary_without_slots_does_not_count_as_the_successor_of_a_stalled_shard()
+    {
+        await using var servers = await ClusterServers.StartAsync(new RedisProcessOptions(), replicasPerMaster: 0);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        await using var empty = await RedisProcess.StartAsync("cluster-enabled yes");
+        await using var app = await ClientApp.ConnectAsync(
+            string.Join(',', servers.DataNodes.Append(empty).Select(node => node.Endpoint)) + ",syncTimeout=3000");
+        var owner = (await app.Database.IdentifyEndpointAsync("a"))!;
+        var stalled = servers.DataNodes.Single(node => $"{node.Endpoint}" == $"{owner}");
+        await using var admin = await ConnectionMultiplexer.ConnectAsync($"{stalled.Endpoint},allowAdmin=true");
+
+        // The second write times out after the connection has been silent for longer than SilenceTimeout.
+        await admin.GetServer(owner).ExecuteAsync("CLIENT", "PAUSE", 60_000, "WRITE");
+        await Task.WhenAny(app.Database.StringSetAsync("{a}first", 1));
+        await Task.WhenAny(app.Database.StringSetAsync("{a}second", 1));
+        await admin.GetServer(owner).ExecuteAsync("CLIENT", "UNPAUSE");
+
+        await app.WritesAsync("a");
+        Assert.True(await app.Database.KeyExistsAsync("{a}first"));
+    }
 }

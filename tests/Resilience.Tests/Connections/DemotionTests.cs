@@ -83,7 +83,7 @@ public sealed class DemotionTests
         var channel = RedisChannel.Literal("news");
         await newer.Client.GetSubscriber().SubscribeAsync(channel);
 
-        // Publish continuously, so that commands are in flight when the connection moves.
+        // Publish until the newer instance receives a message. Any command that fails during the move fails the test.
         using var deadline = new CancellationTokenSource(Eventually.DefaultDeadline);
         while (await older.Database.PublishAsync(channel, "item") == 0)
         {

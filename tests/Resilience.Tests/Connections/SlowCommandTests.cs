@@ -32,10 +32,13 @@ public sealed class SlowCommandTests
     [Fact]
     public async Task A_server_that_stalls_for_longer_than_the_timeout_keeps_its_connection()
     {
-        await using var server = await RedisProcess.StartAsync("enable-debug-command yes");
-        await using var app = await ClientApp.ConnectAsync($"{server.Endpoint},allowAdmin=true");
+        await using var server = await RedisProcess.StartAsync();
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
 
-        await Task.WhenAny(app.Database.ExecuteAsync("DEBUG", "SLEEP", 11));
+        server.Pause();
+        await WaitForAddressChecksAsync(link, count: 3);
+        server.Resume();
         await app.WritesAsync();
 
         Assert.Equal(1, app.Client.GetCounters().Interactive.SocketCount);
@@ -45,13 +48,23 @@ public sealed class SlowCommandTests
     public async Task Writes_that_wait_for_a_paused_server_are_not_discarded()
     {
         await using var server = await RedisProcess.StartAsync();
-        await using var app = await ClientApp.ConnectAsync($"{server.Endpoint}");
+        using var link = new Link(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var admin = await ConnectionMultiplexer.ConnectAsync($"{server.Endpoint},allowAdmin=true");
 
-        await ClientApp.SendAsync(server, "CLIENT PAUSE 8000 WRITE");
-        await Task.WhenAny(app.Database.StringSetAsync("late", 1));
+        await admin.GetDatabase().ExecuteAsync("CLIENT", "PAUSE", 60_000, "WRITE");
+        await Task.WhenAny(Task.WhenAll(app.Database.StringSetAsync("late", 1), WaitForAddressChecksAsync(link, count: 2)));
+        await admin.GetDatabase().ExecuteAsync("CLIENT", "UNPAUSE");
         await app.WritesAsync();
 
         Assert.True(await app.Database.KeyExistsAsync("late"));
+    }
+
+    /// <summary>Waits until the watchdog has started a number of checks. Each opens as many connections as the app has.</summary>
+    private static Task WaitForAddressChecksAsync(Link link, int count)
+    {
+        var connections = link.Accepted;
+        return Eventually.Is(() => link.Accepted > connections * count, TimeSpan.FromSeconds(30));
     }
 
     // To the client, a blocking command looks the same as a long script, but it uses no CPU.
