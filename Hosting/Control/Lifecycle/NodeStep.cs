@@ -53,7 +53,8 @@ internal sealed record NodeStep(string Command, Func<string?, bool> Applies, IRe
             var result = await services.Commands.ExecuteCommandAsync(node, Command, timeout).ConfigureAwait(false);
             if (result.Success)
             {
-                await notifications.WaitForResourceAsync(node.Name, Outcomes, timeout).ConfigureAwait(false);
+                await notifications.WaitForResourceAsync(node.Name, update => IsOutcome(current.Snapshot, update.Snapshot), timeout)
+                    .ConfigureAwait(false);
             }
 
             // A cancellation inside the node's command only sets the Canceled flag, without a message that names the command.
@@ -64,6 +65,16 @@ internal sealed record NodeStep(string Command, Func<string?, bool> Applies, IRe
         {
             return NoEffect(node);
         }
+    }
+
+    /// <summary>Determines whether a snapshot shows that the command has completed.</summary>
+    /// <remarks>The exit of a node's previous run can be reported again after a start. Its start time identifies it.</remarks>
+    internal bool IsOutcome(CustomResourceSnapshot before, CustomResourceSnapshot after)
+    {
+        var state = after.State?.Text;
+        var isPreviousExit = !IsActive(before.State?.Text) && state == before.State?.Text && state != KnownResourceStates.FailedToStart
+            && before.StartTimeStamp is not null && after.StartTimeStamp == before.StartTimeStamp;
+        return Outcomes.Contains(state, StringComparer.OrdinalIgnoreCase) && !isPreviousExit;
     }
 
     private ExecuteCommandResult NoEffect(IRedisNodeResource node) => CommandResults.Failure(
