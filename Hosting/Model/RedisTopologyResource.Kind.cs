@@ -93,6 +93,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets the number of replicas per master that receive a write only after the master has acknowledged it.</summary>
     internal virtual int AsyncReplicasPerMaster => (DeclaredShape.Size.DataNodes / DeclaredShape.Masters) - 1;
 
+    /// <summary>Gets the reason that the topology can't accept data loss to become available, or null if it can.</summary>
+    internal virtual string? AvailabilityError => null;
+
     /// <summary>Gets an error message if a configured setting isn't supported by this type of topology; otherwise, null.</summary>
     internal virtual string? SettingsError => null;
 

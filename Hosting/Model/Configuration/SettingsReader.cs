@@ -16,6 +16,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
 {
     public const string DefaultsSection = "Defaults";
     public const string PasswordKey = "Password";
+    private const string AvailabilityAfterKey = "AvailabilityAfterMilliseconds";
     private const int MaxPort = 65_535;
 
     /// <summary>Returns the highest starting port for a range that contains the given number of consecutive ports.</summary>
@@ -31,7 +32,7 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         "DataVolume", "Configuration", "DownAfterMilliseconds", "FailoverTimeoutMilliseconds", "ClusterNodeTimeoutMilliseconds",
         nameof(TopologySettings.Tls), nameof(TopologySettings.RaftNode), nameof(TopologySettings.FaultInjection),
         nameof(TopologySettings.MinReplicasToWrite), nameof(TopologySettings.MinReplicasMaxLagSeconds),
-        nameof(TopologySettings.SpareNodes),
+        nameof(TopologySettings.SpareNodes), AvailabilityAfterKey,
     ];
 
     /// <summary>
@@ -100,6 +101,13 @@ internal sealed class SettingsReader(IConfigurationSection section, IConfigurati
         settings.MinReplicasToWrite = replicas ?? settings.MinReplicasToWrite;
         settings.MinReplicasMaxLagSeconds = lag ?? settings.MinReplicasMaxLagSeconds;
     }
+
+    /// <summary>Returns the configured wait before a topology prefers availability, or null.</summary>
+    /// <param name="error">The reason that the topology rejects the setting, or null. Such a topology ignores the Defaults section.</param>
+    /// <exception cref="DistributedApplicationException">The value is invalid, or the topology rejects the setting.</exception>
+    public TimeSpan? ReadAvailabilityAfter(string? error) => error is null ? ReadMilliseconds(AvailabilityAfterKey)
+        : WithoutDefaults().ReadString(AvailabilityAfterKey) is null ? null
+        : throw InvalidSetting(Path(AvailabilityAfterKey), error);
 
     /// <summary>Returns the configured number of spare nodes, or null. A single server ignores the Defaults section.</summary>
     public int? ReadSpareNodes(bool isResizable) => isResizable

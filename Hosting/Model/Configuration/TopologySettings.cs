@@ -132,6 +132,12 @@ internal sealed class TopologySettings
     /// <summary>Gets or sets the lag above which a replica doesn't count toward <see cref="MinReplicasToWrite"/>.</summary>
     public int MinReplicasMaxLagSeconds { get; set; } = MinReplicas.DefaultMaxLagSeconds;
 
+    /// <summary>
+    /// Gets or sets how long a topology waits for a node that may have the newest data before it promotes another node, or null to wait
+    /// indefinitely.
+    /// </summary>
+    public TimeSpan? AvailabilityAfter { get; set; }
+
     /// <summary>Gets or sets the backup of the published nodes. The value is null if there is no backup, and in run mode.</summary>
     public PublishedBackup? Backup { get; set; }
 

@@ -30,6 +30,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(TopologySettings.ClusterNodeTimeout)] = ("WithFailoverTimes", null),
         [nameof(TopologySettings.MinReplicasToWrite)] = ("WithMinReplicasToWrite", null),
         [nameof(TopologySettings.MinReplicasMaxLagSeconds)] = ("WithMinReplicasToWrite", null),
+        [nameof(TopologySettings.AvailabilityAfter)] = ("WithAvailabilityAfter", null),
         [nameof(TopologySettings.UseDataVolumes)] = ("WithDataVolume", null),
         [nameof(RedisTopologyResource.PasswordParameter)] = ("WithPassword", null),
         [nameof(TopologySettings.Tls)] = ("WithTls", null),

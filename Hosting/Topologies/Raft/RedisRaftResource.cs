@@ -59,6 +59,8 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override ParameterResource? PeerSecret => SecretParameter;
 
+    internal override string AvailabilityError => "a Raft group needs a majority of its voters, and never discards a committed write";
+
     internal override bool PersistsRoles => true;
 
     internal override bool IsSelfHealing => false;

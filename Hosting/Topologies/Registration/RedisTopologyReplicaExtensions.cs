@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Model.Configuration;
 
 namespace Aspire.Hosting;
 
-/// <summary>Provides extension methods for limiting the writes that a Redis topology can lose in a failover.</summary>
+/// <summary>Provides extension methods that control which writes a Redis topology can lose in a failover.</summary>
 public static class RedisTopologyReplicaExtensions
 {
     /// <summary>
@@ -46,5 +46,32 @@ public static class RedisTopologyReplicaExtensions
             settings.MinReplicasToWrite = replicas;
             settings.MinReplicasMaxLagSeconds = (int?)maxLag?.TotalSeconds ?? settings.MinReplicasMaxLagSeconds;
         });
+    }
+
+    /// <summary>
+    /// Makes a topology that can't prove which copy of its data is the newest promote the best reachable copy after a wait. The writes that
+    /// this copy lacks are lost.
+    /// </summary>
+    /// <remarks>
+    /// By default, such a topology stays unavailable until the node that it's waiting for returns, or until an operator promotes another
+    /// node. Use this method for data that can be recreated, such as a cache. It doesn't delay the automatic failover after a crash.
+    /// </remarks>
+    /// <param name="builder">The topology resource builder.</param>
+    /// <param name="wait">How long to wait for the node that may have the newest data.</param>
+    /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="wait"/> is less than 1 millisecond, or more than <see cref="int.MaxValue"/> milliseconds.
+    /// </exception>
+    /// <exception cref="DistributedApplicationException">The topology is a Raft group.</exception>
+    [AspireExport]
+    public static IResourceBuilder<T> WithAvailabilityAfter<T>(this IResourceBuilder<T> builder, TimeSpan wait)
+        where T : RedisTopologyResource
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentOutOfRangeException.ThrowIfLessThan(wait, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(wait, TimeSpan.FromMilliseconds(int.MaxValue));
+        return builder.Resource.AvailabilityError is { } error
+            ? throw new DistributedApplicationException($"{builder.Resource.Name}: {nameof(WithAvailabilityAfter)} can't be used: {error}.")
+            : RedisTopologySettingsExtensions.Change(builder, settings => settings.AvailabilityAfter = wait);
     }
 }

@@ -356,6 +356,7 @@ public static class RedisTopologySettingsExtensions
             reader.ReadInto(settings, builder.Resource.Name, builder.Resource.Shape.Ports);
             settings.SpareNodes = reader.ReadSpareNodes(builder.Resource.IsResizable) ?? settings.SpareNodes;
             reader.ReadMinReplicasInto(settings, builder.Resource.AsyncReplicasPerMaster);
+            settings.AvailabilityAfter = reader.ReadAvailabilityAfter(builder.Resource.AvailabilityError) ?? settings.AvailabilityAfter;
         });
     }
 
