@@ -9,6 +9,9 @@ namespace RedisTopologies.Hosting.Publishing;
 /// </param>
 internal sealed record NodeScript(params string[] Parts)
 {
+    /// <summary>The script file that keeps the evidence of which node has the latest data.</summary>
+    public const string Records = "records.sh";
+
     /// <summary>The script file for master-replica replication, with or without Sentinel.</summary>
     public const string Replication = "replication.sh";
 
@@ -19,12 +22,13 @@ internal sealed record NodeScript(params string[] Parts)
     public const string Tls = "tls.sh";
 
     /// <summary>
-    /// The script arguments that select the readiness check, the liveness check, the graceful failover before shutdown and the check for
-    /// a completed resize.
+    /// The script arguments that select the readiness check, the liveness check, the graceful failover before shutdown, a forced promotion
+    /// and the check for a completed resize.
     /// </summary>
     public const string Ready = "ready";
     public const string Alive = "alive";
     public const string Leave = "leave";
+    public const string Promote = "promote";
     public const string Resized = "resized";
 
     /// <summary>The script file that reads the topology's size at run time.</summary>

@@ -114,6 +114,13 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 line => KeyValuePair.Create(NodeScript.Escape(line.Key), NodeScript.Escape(line.Value)))],
         };
         var script = ICustomPublishing.For(topology).GetScript(node);
+        if (script.Parts.Contains(NodeScript.Records) && configuration.Extra.Any(IsAclRenamed))
+        {
+            throw new DistributedApplicationException(
+                $"{topology.Name} can't be published with the ACL command renamed or disabled, because its nodes use that command to "
+                + "find the one that has the latest writes. Remove the rename-command setting, and give your apps users without +acl.");
+        }
+
         script = source == NodeListSource.Variables ? script with { Imports = PeerVariables } : script;
         string[] resize = source == NodeListSource.ShapeFile ? [NodeScript.Shape, .. script.ResizeParts] : [];
 
@@ -132,6 +139,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
         return (script with { Parts = [.. server, .. script.Parts, .. resize, .. tls] }).Write(
             $"Starts a node of {topology.Name}, then forms and repairs the topology. Usage: "
             + $"sh FILE [start|{NodeScript.Ready}|{NodeScript.Alive}|{NodeScript.Leave}"
+            + (script.Parts.Contains(NodeScript.Records) ? $"|{NodeScript.Promote}" : string.Empty)
             + (resize is [] ? "]." : $"|{NodeScript.Resized}]."),
             [
                 .. members,
@@ -141,10 +149,15 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
                 new("server_port", $"{ServerPort}"),
                 new("idle_port", $"{idlePort}"),
                 new("sentinel_port", $"{SentinelPort}"),
+                new("availability_seconds", topology.Settings.AvailabilityAfter is { } wait ? $"{Math.Ceiling(wait.TotalSeconds)}" : ""),
                 new("user_passwords", string.Join(' ', topology.Settings.Users.Select(GetPasswordVariable))),
             ],
             topology.BuildConfiguration(node, configuration));
     }
+
+    private static bool IsAclRenamed(KeyValuePair<string, string> line) =>
+        line.Key.Equals("rename-command", StringComparison.OrdinalIgnoreCase)
+        && line.Value.StartsWith("acl ", StringComparison.OrdinalIgnoreCase);
 
     private static Dictionary<string, ParameterResource> GetSecrets(RedisTopologyResource topology)
     {

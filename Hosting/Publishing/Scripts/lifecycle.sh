@@ -7,7 +7,12 @@ saved_settings() { :; }    # Prints the settings that the node saved before it r
 save_state() { :; }        # Saves the state that the node needs after a restart.
 observe() { :; }           # Prints a summary of the node's state. A change triggers reconciliation.
 reconcile() { :; }         # Performs one reconciliation step, and fails if more steps may be needed.
+guard() { :; }             # Runs in the background, in addition to the reconciliation loop.
+prepare_to_stop() { :; }   # Keeps the node from being promoted, and records its role.
 transfer_role() { :; }     # Transfers this node's role to another node before shutdown.
+leave_notice() { :; }      # Prevents an automatic failover if no other node has taken over.
+record_clean_shutdown() { :; }
+promote() { because 'this node has no role that can be promoted'; }
 is_ready() { replies_to_ping PONG; } # Prints the reason if it fails.
 
 # Default implementations of the hooks that shape.sh overrides if the topology can be resized.
@@ -31,6 +36,8 @@ start() {
   start_server
   maintain &
   loop_pid=$!
+  guard &
+  guard_pid=$!
   is_stopping=
   trap stop TERM INT
   trap stop_server USR1
@@ -39,8 +46,9 @@ start() {
     wait "$server_pid"
     status=$?
   done
-  kill "$loop_pid" 2>/dev/null
+  stop_loops
   save_state
+  if [ -n "$is_stopping" ] && has_exited_cleanly; then record_clean_shutdown; fi
   if is_removed && [ -z "$is_stopping" ]; then exec sh "$0"; fi
   exit "${status-1}"
 }
@@ -48,20 +56,32 @@ start() {
 start_server() {
   saved=$(saved_settings)
   mkdir -p "${configuration%/*}"
-  (umask 077 && { settings && previous_password_settings && echo "$saved"; } >"$configuration")
+  (umask 077 && { server_settings && default_user_settings && echo "$saved"; } >"$configuration")
   # shellcheck disable=SC2086 # Each word is an argument.
   $server "$configuration" $arguments &
   server_pid=$!
 }
+server_settings() { settings; }
 is_server_running() { kill -0 "$server_pid" 2>/dev/null; }
+stop_loops() { kill "$loop_pid" "$guard_pid" 2>/dev/null; }
 
-# Reconciles the topology every second while there is work to do, and otherwise every 10 seconds or when the node's state changes.
+# If a signal interrupted the last 'wait', the server's exit code hasn't been read yet.
+has_exited_cleanly() {
+  [ "${status-129}" -le 128 ] || { wait "$server_pid"; status=$?; }
+  [ "$status" = 0 ]
+}
+
+# Reconciles the topology every second while there is work to do, and otherwise every 10 seconds or when the node's state changes. A
+# topology can ask for its first retries to be quicker.
+idle_interval=10
+max_quick_retries=0
 maintain() {
+  retries=0
   until is_removed; do
     observed=$(observe)
-    if maintain_once; then pause=10; else pause=1; fi
+    if maintain_once; then retries=0; else retries=$((retries + 1)); fi
     exchange_passwords
-    idle $pause
+    if [ $retries = 0 ]; then idle $idle_interval; elif [ $retries -le $max_quick_retries ]; then sleep 0.2; else idle 1; fi
     is_last_revision || kill -TERM $$
   done
   kill -USR1 $$
@@ -82,10 +102,17 @@ stop() {
   trap : TERM INT USR1
   is_stopping=yes
   wait_for_removal
-  kill "$loop_pid" 2>/dev/null
-  is_removed || timeout 15 sh "$0" leave
-  status=0
+  stop_loops
+  is_removed || leave
   stop_server
+}
+
+# The node's role can change until it has prepared to stop, and again in the failover.
+leave() {
+  prepare_to_stop
+  timeout 15 sh "$0" leave
+  prepare_to_stop
+  leave_notice
 }
 
 # Keeps sending SIGTERM, because redis-server won't exit while it writes its first AOF after a synchronization. Kills the server after
@@ -122,6 +149,7 @@ run() {
     ready) is_ready ;;
     alive) replies_to_ping 'PONG LOADING MASTERDOWN BUSY' ;;
     leave) load_shape && transfer_role ;;
+    promote) promote ;;
     resized) is_resized "${2-}" ;;
     *) because "unknown command: $1" ;;
   esac

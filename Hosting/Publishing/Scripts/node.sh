@@ -14,6 +14,15 @@ because() { echo "$*" && return 1; }
 # save_file PATH: replaces a file with standard input, so that neither a reader nor a crash sees partial contents.
 save_file() { cat >"$1.new" && mv -f "$1.new" "$1"; }
 
+# save_file_durably PATH: also makes the new contents survive a power failure.
+save_file_durably() { cat >"$1.new" && sync "$1.new" && mv -f "$1.new" "$1" && sync "${1%/*}"; }
+
+# setting NAME DEFAULT: prints the value that the AppHost configured. NAME is a regular expression.
+setting() { settings | awk -v name="^$1\$" -v value="$2" 'tolower($1) ~ name { value = $2 } END { print value }'; }
+
+# Prints the setting that defines an ACL user. A server that has an ACL file accepts no such settings.
+user_setting() { [ -n "$(setting aclfile '')" ] || printf 'user %s\n' "$1"; }
+
 # The path of the configuration file encodes the node's machine and zone, so that other nodes and clients can read them from INFO.
 configuration=/tmp/${MACHINE:+placement/$MACHINE/${ZONE:--}/}node.conf
 
@@ -72,6 +81,9 @@ with_timeout() {
   reply_timeout=$usual_timeout
   return "$1"
 }
+
+# Fails only if this node's server has exited. A busy server still accepts connections.
+is_server_listening() { ! cli -h 127.0.0.1 -p "$port" ping 2>&1 | grep -q 'Connection refused'; }
 
 # Prints the value of an INFO field.
 field() { sed -n "s/^$1://p"; }

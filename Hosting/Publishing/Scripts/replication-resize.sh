@@ -18,7 +18,7 @@ common_master() {
     set -- $(role_of "$member")
     case ${1-}:${3-} in
       master:) followed=$member ;;
-      slave:connected) followed=$(name_of "$2") ;;
+      slave:connected) followed=$(name_of "$2") && has_saved_copy "$member" || return ;;
       slave:*) explain_unsynchronized "$member" "$(name_of "$2")" || return ;;
       *) because "waiting for $member to respond" || return ;;
     esac
@@ -27,10 +27,11 @@ common_master() {
   is_master "$common" || because "waiting for the nodes to find the new master" || return
   echo "$common"
 }
+has_saved_copy() { contains 'ready legacy' "$(describe_copy "$1" | cut -d ' ' -f 3)" || because "waiting for $1 to save its copy"; }
 explain_unsynchronized() {
   if contains "$nodes 127.0.0.1" "$2" || [ -n "$(query "$2" ping)" ]; then because "waiting for $1 to synchronize"; else
     because "the master, $2, stopped before it could fail over. Restore the previous size, or accept the loss of its latest writes and" \
-      "run REPLICAOF NO ONE on a replica."
+      "run 'sh $0 promote' on a replica."
   fi
 }
 
@@ -56,7 +57,6 @@ resize() {
 }
 
 leave_topology() {
-  keep_serving
   has_enough_replicas || return
   master=$(common_master) || because "$master" || return
   if [ "$master" = "$node" ]; then
@@ -64,33 +64,17 @@ leave_topology() {
   else
     case $(role_of 127.0.0.1) in
       slave*) ;;
-      master) step_down_for "$master" && because "replicating from $master" ;;
+      master) because "both $master and $node are masters. Run 'sh $0 promote' on the one whose data you want to keep." ;;
       *) because "waiting for $node to respond" ;;
     esac
   fi
 }
 
-# Prints the remaining nodes, and any departing node that they replicate from, directly or through another replica.
-candidates() {
-  found=$nodes
-  for follower in $nodes; do
-    while follower=$(upstream_of "$follower") && is_own_server "$follower"; do
-      ! contains "$found" "$follower" || break
-      found="$found $follower"
-    done
-  done
-  echo "$found"
-}
-
 # A master that restarts while it's being removed resumes its role. The remaining nodes wait for it, because it may have the latest writes.
 keep_serving() {
-  if is_master 127.0.0.1 || contains "$(candidates)" "$node"; then
-    follow_master >&2
-  elif [ "$(last_known_master)" = "$node" ]; then
-    members=$nodes nodes="$nodes $node"
-    follow_master >&2
-    nodes=$members
-  fi
+  refresh_record || return
+  # shellcheck disable=SC2086 # Each word is an argument.
+  copies=$(survey $nodes)
+  if [ "$role" = master ] || contains "$my_master $(newest_master)" "$node"; then follow_master >&2; fi
 }
 hand_over() { timeout 15 sh "$0" leave || because 'the failover timed out'; }
-step_down_for() { because "both $1 and $node are masters. Run REPLICAOF on the one whose data you don't need."; }

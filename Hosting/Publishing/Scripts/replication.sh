@@ -1,166 +1,235 @@
-# Functions for a master or replica. Every node starts as a replica without a master, so it can't accept writes or replicate a stale or
-# empty data set to other nodes. The last known master is stored in the file $master_file, and other nodes can read it with ROLE.
+# Functions for a master or replica. Every node starts as a replica, so it can't accept writes or serve other replicas until the records
+# show that it should be the master.
+
+# Version 0.6 and earlier read the last known master from this file, and from the ROLE of other nodes.
 master_file=/data/master
-last_known_master() { name_of "$(cat "$master_file" 2>/dev/null || echo 127.0.0.1)"; }
-initial_master() { if [ "$(last_known_master)" = "$node" ]; then echo "$node"; else host_of "$(last_known_master)"; fi; }
-record_master() { [ "$(last_known_master)" = "$1" ] || echo "$1" >"$master_file"; }
-
-is_master() { [ "$(query "$1" role | head -n 1)" = master ]; }
-
-# Prints the current master. If it's a node that is being removed, only its replicas know its name, so their masters are checked too.
-find_master() {
-  seen="$nodes $node 127.0.0.1"
-  # shellcheck disable=SC2046 # Each word is an argument.
-  set -- $(peers) 127.0.0.1
-  while [ $# -gt 0 ]; do
-    role=$(role_of "$1")
-    case $role in
-      master) [ "$1" = 127.0.0.1 ] || { echo "$1" && return; } ;;
-      slave*)
-        upstream=${role#* } && upstream=$(name_of "${upstream% *}")
-        contains "$seen" "$upstream" || { seen="$seen $upstream" && set -- "$@" "$upstream"; }
-        ;;
-    esac
-    shift
-  done
+save_master_name() {
+  if [ "$my_master" = - ]; then rm -f $master_file; else echo "$my_master" | save_file_durably $master_file; fi
 }
-
-# The number of seconds that a former master waits for unreachable nodes, which may know of a newer master, before promoting itself.
-grace_period=10
-observe() { role_of 127.0.0.1; }
-reconcile() { follow_master; }
-follow_master() {
-  # shellcheck disable=SC2046 # Each word is an argument.
-  set -- $(role_of 127.0.0.1)
-  case ${1-} in
-    master) settle_on "$node" && return ;;
-    slave) followed=$(name_of "$2") ;;
-    *) return 1 ;;
+initial_master() {
+  case $my_master in
+    -) echo 127.0.0.1 ;;
+    "$node") echo "$node" ;;
+    *) host_of "$my_master" ;;
   esac
-  if [ "$3" = connected ] && is_master "$followed"; then settle_on "$followed" && return; fi
-  grace_period=$((grace_period - 1))
-  master=$(choose_master "$followed")
-  if [ "$master" = "$node" ]; then
-    log "becoming the master" && query_self replicaof no one >/dev/null
-  elif [ -n "$master" ] && is_master "$master"; then
-    rm -f $master_down_marker
-    [ "$master" = "$followed" ] || log "replicating from $master"
-    # A replica keeps trying its master's old IP address for a minute. Switch to another master first to force a new connection.
-    [ "$master:$3" != "$followed:connecting" ] || query_self replicaof 127.0.0.1 "$idle_port" >/dev/null
-    query_self replicaof "$(host_of "$master")" "$port" >/dev/null
-  elif has_synchronized_with "$followed" && [ -z "$(query "$followed" ping)" ]; then
-    : >$master_down_marker
-  fi
-  return 1
 }
 
-# The master may have failed before this node could record it, so a link that has been up since the start also counts.
-has_synchronized_with() {
-  [ "$1" = "$(last_known_master)" ] || query_self info replication | grep -q '^master_link_down_since_seconds:[0-9]'
+# Those versions wrote the file whenever the master changed, so the time of the file orders the masters.
+adopt_legacy_volume() {
+  [ -s $master_file ] || return 0
+  set -- "$(name_of "$(cat $master_file)")"
+  [ "$1" = "$my_master" ] || adopt_legacy_record "$(date -r $master_file +%s)" "$1"
 }
-settle_on() { grace_period=10 && rm -f $master_down_marker && record_master "$1"; }
-
-# choose_master LAST_KNOWN_MASTER: prints the current master or, if there is none, the node to promote. Prints nothing if that can't be
-# determined yet.
-choose_master() {
-  master=$(find_master)
-  echo "${master:-$(best_candidate)}"
-}
-
-# Prints the node to promote. The nodes are queried one at a time, so the ranking is invalid if one of them was promoted in the meantime.
-best_candidate() {
-  candidate=$(rank_candidates)
-  if [ "$candidate" = "$node" ]; then
-    # Version 0.5 can rank another replica first in this case. Give it time to promote itself, so that there's only one master.
-    ! follows_own_replica || sleep 3
-    [ -z "$(find_master)" ] || return 0
-  fi
-  echo "$candidate"
-}
-upstream_of() { name_of "$(role_of "$1" | cut -s -d ' ' -f 2)"; }
-follows_own_replica() { [ "$(last_known_master)" != "$node" ] && [ "$(upstream_of "$(last_known_master)")" = "$node" ]; }
-
-# Prints the top candidate. Prefers a node that recorded itself as the last master, and among those, the one that the most nodes agree on.
-# If all nodes are reachable and there is no such node, the last master has lost its data, so the replica with the most data is chosen. If
-# all nodes are new, the first node is chosen. If the last master is unreachable and no longer part of the topology, it may still have newer
-# data, so no replica is chosen.
-#
-# Two nodes follow each other if the new master of a FAILOVER crashed before it recorded its role. If both have restarted, they have lost
-# their offsets, but they were in sync at the failover. They therefore rank above the other replicas, which can be far behind.
-rank_candidates() {
-  for host in $(candidates); do
-    query "$host" info | awk -v name="$host" -v domain="$domain" -F '[:=,]' '
-      { value[$1] = $2 } /^db[0-9]+:keys/ { keys += $3 }
-      END {
-        master = value["master_host"]
-        if (domain && index(master, domain)) sub(/[.].*/, "", master)
-        is_restored = value["master_link_down_since_seconds"] == -1 && value["aof_enabled"] == 1
-        if (value["role"] == "slave" && value["loading"] == 0) print name, master, value["slave_repl_offset"], keys + 0, is_restored
-      }'
-  done | awk -v expected="$(count "$nodes")" -v members=" $nodes 127.0.0.1 " -v is_resizable="${shape-}" -v grace_period="$grace_period" '
-    { name[NR] = $1; claim[NR] = $1 == $2 ? 2 : $2 != "127.0.0.1"; votes[$2]++; offset[NR] = $3; keys[NR] = $4 }
-    { row[$1] = NR; follows[NR] = $2; is_restored[NR] = $5; replies += is_member($1) }
-    function is_member(host) { return index(members, " " host " ") > 0 }
-    function is_restored_pair(a, b) { return a != b && follows[b] == name[a] && is_restored[a] && is_restored[b] }
-    function is_better(a, b) {
-      if (claim[a] != claim[b]) return claim[a] > claim[b]
-      if (claim[a] == 2 && votes[name[a]] != votes[name[b]]) return votes[name[a]] > votes[name[b]]
-      return offset[a] != offset[b] ? offset[a] > offset[b] : keys[a] > keys[b]
-    }
-    END {
-      for (i = 1; i <= NR; i++) {
-        if (keys[i] && is_restored_pair(i, row[follows[i]])) claim[i] = 1.5
-        if (is_resizable && !is_member(follows[i]) && !row[follows[i]]) follows_removed_node = 1
-        if (!best || is_better(i, best)) best = i
-      }
-      if (follows_removed_node && claim[best] != 2) exit
-      if (replies == expected || claim[best] == 2 && grace_period <= 0) print name[best]
-    }'
-}
-candidates() { echo "$nodes"; }
 
 # A replica that has synchronized stays ready while its master is down, so that it keeps serving reads.
 master_down_marker=/tmp/master-down
-wait_to_start() { rm -f $master_down_marker; }
-is_ready() {
-  # shellcheck disable=SC2046 # Each word is an argument.
-  set -- $(role_of 127.0.0.1)
-  case ${1-}:${3-} in
-    master: | slave:connected) ;;
-    slave:*) [ -e $master_down_marker ] || because "the replica hasn't synchronized with a master (master: $2, link: $3)" ;;
-    *) replies_to_ping PONG && because "the server didn't report its role" ;;
-  esac
+wait_to_start() { rm -f $master_down_marker && restore_record; }
+saved_settings() { record_settings; }
+max_quick_retries=25
+
+is_master() { [ "$(query "$1" role | head -n 1)" = master ]; }
+observe() { observe_copy; }
+reconcile() { follow_master; }
+follow_master() {
+  refresh_record || return
+  if [ -e $promotion_request ]; then promote_by_request; elif [ "$role" = master ]; then lead; else follow; fi
 }
 
-# Succeeds if the failover has finished: this node is now a replica, or it remains the master and no failover is in progress.
-is_failover_done() {
-  query_self info replication | grep -qE '^(role:slave|master_failover_state:no-failover)$' && [ -n "$(query_self role)" ]
+lead() {
+  [ "$my_state" = master ] || begin_leading
+  synchronized_history=$history
+  record_master_role
+  copies=$(survey_members)
+  rival=$(copies_where "epoch > $my_epoch && master != self || role == \"master\" && state == \"legacy\"" | head -n 1)
+  if [ -z "$rival" ]; then
+    stop_waiting && confirm_leadership
+  elif must_yield_to "$rival"; then
+    log "stepping down, because $rival is newer" && replicate_from "$rival" && return 1
+  else
+    wait_because "$rival was promoted while $node was the master. Run 'sh $0 promote' on the one whose data you want to keep."
+  fi
+}
+begin_leading() { :; }
+confirm_leadership() { :; }
+must_yield_to() { [ -n "$availability_seconds" ] && ! is_legacy "$1"; }
+replicate_from() { query_self replicaof "$(host_of "$1")" "$port" >/dev/null; }
+
+follow() {
+  followed=$upstream
+  notice_new_master
+  close_if_resynchronizing
+  if [ "$link" = up ] && prove_copy "$followed"; then
+    synchronized_history=$history
+    rm -f $master_down_marker
+    allow_promotion
+    return
+  fi
+  copies=$(survey_members)
+  master=$(find_master)
+  if [ -n "$master" ]; then connect_to "$master"; else
+    [ "$my_state" != ready ] || : >$master_down_marker
+    elect
+  fi
+  return 1
+}
+allow_promotion() { stop_waiting; }
+
+# Handles a change of master by FAILOVER, a sentinel or an operator. A new replication ID shows that the node has synchronized with the new
+# master, which may have crashed since then without recording its role.
+notice_new_master() {
+  contains 'ready master' "$my_state" && [ "$followed" != "$my_master" ] || return 0
+  if [ "$history" != "${synchronized_history-}" ] && is_named "$followed"; then
+    assume_master "$followed"
+    save_record && set_state ready && return
+  fi
+  [ "$my_state" != ready ] || my_offset=$position
+  close_replica
+}
+is_named() { [ "$1" != 127.0.0.1 ] && [ "$1" != "$node" ]; }
+
+# Surveys the nodes. The newest record can name a master that is being removed, so that node is surveyed too.
+survey_members() (
+  # shellcheck disable=SC2046 # Each word is an argument.
+  copies=$(survey "$node" $(peers)) asked="$node $nodes - 127.0.0.1"
+  for named in ${followed-} "$(newest_master)"; do
+    while [ -n "$named" ] && ! contains "$asked" "$named"; do
+      asked="$asked $named"
+      copies=$({ echo "$copies" && describe_copy "$named"; } | newest_first)
+      named=$(newest_master)
+    done
+  done
+  echo "$copies"
+)
+
+# Prints the master to replicate from. It never changes from one master to another, and never returns a master of an earlier epoch.
+find_master() {
+  {
+    copies_where "role == \"master\" && name == \"$followed\""
+    copies_where "role == \"master\" && (state != \"master\" || epoch + 1 >= $my_epoch || \"$my_kind\" == \"legacy\")"
+  } | head -n 1
+}
+
+connect_to() {
+  stop_waiting
+  rm -f $master_down_marker
+  if [ "$1" != "$followed" ]; then
+    log "replicating from $1" && replicate_from "$1"
+  elif is_stuck_connecting; then
+    query_self replicaof 127.0.0.1 "$idle_port" >/dev/null
+    replicate_from "$1"
+  else
+    replicate_from "$1"
+  fi
+}
+
+# A replica keeps trying its master's old IP address for a minute. Switching to another master forces a new connection.
+is_stuck_connecting() { [ "$(role_of 127.0.0.1 | cut -d ' ' -f 3)" = connecting ]; }
+
+# Promotes this node if the records show that it should be the master.
+elect() {
+  is_elected || return
+  set_state candidate
+  close_other_replicas
+  is_closed=$?
+  copies=$(survey_members)
+  if [ $is_closed = 0 ] && is_elected; then become_master; else set_state closed; fi
+}
+is_elected() {
+  last_master=$(newest_master)
+  # shellcheck disable=SC2086 # Each word is an argument.
+  missing=$(missing_from_survey $nodes ${last_master#-} | sort -u)
+  chosen=$(choose_copy "$last_master")
+  if [ -n "$missing" ] && ! is_last_master_confirmed && ! prefers_availability; then wait_for_nodes "$missing" "$chosen" || return; fi
+  rival=$(copies_where 'name != self && (role == "master" || state == "candidate")' | head -n 1)
+  [ -z "$rival" ] || wait_because "waiting for $rival, which is or may become the master" || return
+  rival=$(legacy_rival)
+  [ -z "$rival" ] || wait_for_nodes "$rival" "$chosen" || return
+  [ "$chosen" = "$node" ] || wait_because "waiting for $chosen, which has the latest writes, to become the master"
+}
+is_last_master_confirmed() { return 1; }
+close_other_replicas() { :; }
+
+# Prints a node of version 0.6 or earlier that might promote itself, because it was the master or the master has lost its data.
+legacy_rival() {
+  copies_where "state == \"legacy\" && (master == name || epoch && \"$chosen\" != \"$last_master\")" | head -n 1
+}
+
+# The claim is saved first, so that it survives a crash after the first write.
+become_master() {
+  read_status 127.0.0.1 || return
+  log "becoming the master${missing:+ without $(echo "$missing" | xargs), whose latest writes are lost if it has any}"
+  begin_leading by_itself
+  claim_epoch "$(newest_epoch)"
+  save_record
+  query_self replicaof no one >/dev/null
+  if is_master 127.0.0.1; then set_state master; else set_state closed && return 1; fi
+}
+
+promote_by_request() {
+  copies=$(survey_members) missing=''
+  if [ "$role:$link" = slave:up ] && is_master "$upstream"; then
+    answer_promotion "$node is replicating from $upstream. To fail over without a loss, run 'sh $0 leave' there."
+  elif reason=$(can_promote); then
+    close_other_replicas
+    become_master || return
+    for rival in $(copies_where 'role == "master" && name != self'); do query "$rival" replicaof "$(host_of "$node")" "$port" >/dev/null; done
+    confirm_promotion
+  else
+    answer_promotion "$reason"
+  fi
+  return 1
+}
+can_promote() { :; }
+
+is_ready() {
+  read_status 127.0.0.1 || { replies_to_ping PONG && because "the server didn't report its role"; } || return
+  load_record
+  [ "$role:$my_state" != slave:ready ] || [ "$link" = up ] || [ ! -e $master_down_marker ] || return 0
+  explain_wait || return
+  case $role:$link in
+    master:*) [ "$my_state" = master ] || [ "$my_state" = stopping ] || because "the master hasn't recorded its role yet" ;;
+    *:up) { [ "$my_state" = ready ] && ! is_writing_first_aof; } || because "the replica hasn't saved its master's data yet" ;;
+    *) because "the replica hasn't synchronized with a master (master: $upstream, link: $link)" ;;
+  esac
 }
 
 # replicas_of MASTER [STATE]: prints the hosts that the master's replicas announce.
 replicas_of() { query "$1" info replication | sed -n "s/^slave[0-9]*:ip=\([^,]*\),.*state=${2-}.*/\1/p"; }
 
-# Prints the FAILOVER options that select a node of the topology, if the master also has other replicas.
-failover_target() {
-  member='' has_others=''
-  for replica in $(replicas_of 127.0.0.1 online); do
-    if contains "$nodes" "$(name_of "$replica")"; then member=$replica; else has_others=yes; fi
-  done
-  [ -z "$member" ] || [ -z "$has_others" ] || echo "to $member $port"
+# Once a replica rejects these commands, its role can't change. A master needs PSYNC to serve its replicas.
+prepare_to_stop() {
+  query_self acl setuser default -slaveof -replicaof >/dev/null
+  is_master 127.0.0.1 || query_self acl setuser default -psync >/dev/null
+  ! is_master 127.0.0.1 || query_self acl setuser default +psync >/dev/null
+  record_stop
 }
 
-# FAILOVER pauses writes until a replica has caught up, and then swaps the roles of the master and that replica.
+# Tries the eligible replicas until one has taken over. The caller limits the time.
 transfer_role() {
-  is_master 127.0.0.1 && query_self info replication | grep -q state=online || return 0
-  # shellcheck disable=SC2046 # Each word is an argument.
-  query_self failover $(failover_target) timeout 10000 >/dev/null
-  # Keep polling. A busy server may time out, which doesn't mean that the failover has finished.
-  until is_failover_done; do sleep 0.2; done
-  # shellcheck disable=SC2046 # Each line is an argument.
-  set -- $(query_self role)
-  [ "${1-}" = slave ] || return 0
-  record_master "$(name_of "$2")"
-  # Give the new master time to record its role, which it checks every second. If both nodes restarted before then, this node would have to
-  # become the master again.
-  sleep 2
+  load_record
+  contains 'master stopping' "$my_state" || return 0
+  until [ "$(query_self role | head -n 1)" = slave ] || ! is_server_listening; do
+    # shellcheck disable=SC2046 # Each word is an argument.
+    copies=$(survey $(peers))
+    successor=$(choose_successor)
+    [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } || return 0
+    my_kind=leaving
+    read_status 127.0.0.1 && save_record && publish_record && hand_over_to "$successor"
+  done
+}
+hand_over_to() { fail_over_to "$1"; }
+
+# FAILOVER pauses writes until the replica has caught up, and then swaps the roles of the two servers.
+failover_milliseconds=10000
+fail_over_to() {
+  announced=$(replicas_of 127.0.0.1 online | grep -E "^$1(\.|\$)" | head -n 1)
+  query_self failover to "${announced:-$1}" "$port" timeout $failover_milliseconds >/dev/null
+  # A busy server may not reply, which doesn't mean that the failover has ended.
+  until query_self info replication | grep -q '^master_failover_state:no-failover$'; do is_server_listening && sleep 0.02 || return; done
+  until read_status 127.0.0.1; do is_server_listening || return; done
+  if [ "$role" = master ]; then my_kind=confirmed; else assume_master "$upstream"; fi
+  [ "$role:$my_state" != slave:master ] || my_state=ready
+  save_record
+  publish_record
+  [ "$role" != master ]
 }

@@ -16,8 +16,12 @@ rotate_password() {
 }
 save_hash() { [ "$(cat "$hash_file" 2>/dev/null)" = "$1" ] || (umask 077 && echo "$1" | save_file "$hash_file"); }
 
-previous_password_settings() {
-  [ -z "$previous_hash" ] || printf 'user default on ~* &* +@all ">%s" "#%s"\n' "$password" "$previous_hash"
+# The default user also accepts the previous password, and has any rules that the topology adds.
+default_user_rules=
+default_user_settings() {
+  [ -n "$previous_hash$default_user_rules" ] && ! settings | grep -q '^user default ' || return 0
+  if [ -n "$password" ]; then set -- "\">$password\""; else set -- nopass; fi
+  user_setting "default on ~* &* +@all $1${previous_hash:+ \"#$previous_hash\"}${default_user_rules:+ $default_user_rules}"
 }
 
 exchange_passwords() {

@@ -11,6 +11,7 @@ shape=
 # Default implementations of the hooks that each topology can override. The first two print the reason if they fail.
 resize() { :; }           # Runs on the first node. Performs one step toward the shape, and succeeds if the topology has that shape.
 leave_topology() { :; }   # Runs on a node outside the shape. Performs one step, and succeeds if the node can be removed.
+keep_serving() { :; }     # Runs on a node outside the shape, in place of reconciliation.
 current_primary() { :; }  # Prints the name of the primary, if the topology has one and this node knows it.
 
 load_shape() {
@@ -53,6 +54,7 @@ maintain_once() {
     reconciled=$?
     report_primary && { ! is_first_node || track resize; } && return $reconciled
   else
+    keep_serving
     report_primary
     track leave_topology && mark_as_removed
     return 1
@@ -89,7 +91,7 @@ report_primary() {
   [ -n "$agent" ] || return 0
   primary=$(current_primary)
   echo "$primary" | save_file "$agent/primary"
-  [ -n "$primary" ] || [ "$observed" != master ]
+  [ -n "$primary" ] || [ "$(role_of 127.0.0.1)" != master ]
 }
 
 # Delays shutdown while this node is being removed. Kubernetes terminates a pod as soon as its StatefulSet shrinks, and doesn't restart its

@@ -64,11 +64,12 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         + $"Remove {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} to use Azure Managed Redis, "
         + "which supports cluster clients.";
 
-    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) => new("cluster.sh", "cluster-plan.sh", "cluster-layout.sh")
-    {
-        ResizeParts = ["cluster-migration.sh", "cluster-safeguards.sh", "cluster-resize.sh"],
-        Shards = masters,
-    };
+    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
+        new(NodeScript.Records, "cluster.sh", "cluster-failover.sh", "cluster-plan.sh", "cluster-layout.sh")
+        {
+            ResizeParts = ["cluster-migration.sh", "cluster-safeguards.sh", "cluster-resize.sh"],
+            Shards = masters,
+        };
 
     internal override IReadOnlyDictionary<string, string> FindLostFiles(TopologyDirectory directory, PersistedState saved) =>
         new ClusterFiles(directory, saved).FindLost();

@@ -26,12 +26,13 @@ describe_cluster() {
   for member in $nodes; do echo "$view" | grep -qE "^[^ ]* [^ ,]*,${member}[ ,]" || echo "$member $member down 1 - 0 - -"; done
   echo "$view" | sort -t , -k 2 | while read -r id at flags rest; do
     case $flags in
-      *fail* | *noaddr*) report= ;;
+      *,fail* | *noaddr*) report= ;;
       *) report=$(query "${at%%:*}" cluster nodes </dev/null | grep "^$id [^ ]* myself") ;;
     esac
     {
       echo "${report:-$id $at $flags $rest}"
       [ -z "$report" ] || query "${at%%:*}" info server replication </dev/null
+      [ -z "$report" ] || query "${at%%:*}" acl getuser $record_user </dev/null
     } | describe_node
   done
 }
@@ -44,6 +45,7 @@ describe_node() {
     /^config_file:\/tmp\/placement\// { split($0, path, "/") }
     /^role:/ { state = $0 == "role:master" ? "up" : "syncing" }
     /^master_link_status:up/ { state = "up" }
+    /^~[^,]*,(starting|closed|stopping),/ { if (state) state = "syncing" }
     function known(value) { return value == "" ? "-" : value }
     END {
       is_member = index(members, " " at[2] " ") > 0
@@ -104,7 +106,7 @@ finish_assignment() {
 assign_ranges() {
   if contains "$nodes" "$1"; then owner=$1; else owner=$node; fi
   owner=$(query "$owner" cluster nodes | awk -v name="$owner" '
-    $3 ~ /master/ && $3 !~ /fail|noaddr/ { split($2, at, ":"); address[$1] = $3 ~ /myself/ ? name : at[1] }
+    $3 ~ /master/ && $3 !~ /,fail|noaddr/ { split($2, at, ":"); address[$1] = $3 ~ /myself/ ? name : at[1] }
     $3 ~ /myself/ { master = $4 == "-" ? $1 : $4 }
     END { print address[master] }')
   # shellcheck disable=SC2086 # Each number is an argument.

@@ -34,7 +34,7 @@ resize() {
 
 has_only_own_nodes() {
   query_self cluster nodes |
-    awk -v name="^$server_group-[0-9]+\$" '{ split($2, at, ",") } $3 !~ /handshake|fail|noaddr/ && at[2] !~ name { exit 1 }'
+    awk -v name="^$server_group-[0-9]+\$" '{ split($2, at, ",") } $3 !~ /handshake|,fail|noaddr/ && at[2] !~ name { exit 1 }'
 }
 
 promote_step() { echo "promoting $1, because its master is being removed: $(query "$1" cluster failover)"; }

@@ -9,18 +9,21 @@ own_address() {
 announced_host=$node
 slots_assigned() { query "$1" cluster info | field cluster_slots_assigned; }
 
-# Replicas synchronize with any server at their master's address, even one that has lost its data. A node without data therefore waits until
-# a replica has taken over its slots. If it had no replica, it reclaims the slots without their keys. While waiting, it runs a placeholder
-# server that responds but serves no data, so that the nodes of a new cluster can detect each other.
+# A node without data waits until a replica has taken over its slots. If it had no replica, it reclaims the slots without their keys. While
+# waiting, it runs a placeholder server that serves no data, so that its replicas and the nodes of a new cluster can see that it's empty.
 lost_slots=/data/lost-slots
 wait_to_start() {
   address=$(own_address)
+  [ -s /data/nodes.conf ] || rm -f $saved_record_file
+  restore_record
+  : >$unproven_marker
   [ ! -s /data/nodes.conf ] || return 0
   placeholder_settings | $server - >/dev/null &
   placeholder_pid=$!
   trap 'kill $placeholder_pid; exit' TERM INT
   log "no data found; waiting until it is safe to join the cluster"
-  until can_join; do sleep 1; done
+  until can_join; do sleep 0.5; done
+  stop_waiting
   kill $placeholder_pid
   wait $placeholder_pid
   trap 'exit 0' TERM INT
@@ -29,29 +32,39 @@ placeholder_settings() {
   settings | grep -E '^(port |tls-)'
   echo 'protected-mode no'
   echo 'save ""'
+  (my_state=closed && record_settings)
   echo "replicaof 127.0.0.1 $idle_port"
   [ -z "$password" ] || printf 'requirepass "%s"\nmasterauth "%s"\n' "$password" "$password"
 }
 can_join() {
-  views='' unreachable=0
+  views='' unreachable=''
   for peer in $(peers); do
     if [ -n "$(slots_assigned "$peer")" ]; then
       views=$(echo "$views" && query "$peer" cluster nodes | grep @) || return 1
     elif [ -z "$(query "$peer" role)" ]; then
-      unreachable=$((unreachable + 1))
+      unreachable="$unreachable $peer"
     fi
   done
-  find_lost_slots >$lost_slots && { [ -n "$views" ] || [ $unreachable = 0 ]; }
+  [ -n "$views" ] || [ -z "$unreachable" ] || wait_because "waiting for$unreachable to start" || return
+  ranges=$(find_lost_slots) || explain_lost_data || return
+  # An unreachable node may have received some of the slots, and would delete their keys if this node reclaimed them.
+  [ -z "$ranges" ] || [ -z "$unreachable" ] || accepts_loss || wait_for_nodes "$unreachable" "$node" || return
+  printf %s "$ranges" >$lost_slots
 }
+explain_lost_data() {
+  [ -z "$unreachable" ] || wait_for_nodes "$unreachable" "its replica or, if no replica is left, on $node" || return
+  wait_because 'this node has lost its data, and is waiting for a replica to take over'
+}
+accepts_loss() { [ -e $promotion_request ] || prefers_availability; }
 
 # Prints the slot ranges to reclaim, or fails if the node must wait. It combines the views of all peers, because a peer may not have
 # learned this node's name or slots.
 find_lost_slots() {
   old_ids=$(echo "$views" | awk -v name="$node" '{ split($2, at, ",") } at[2] == name { printf " %s ", $1 }')
-  ranges=$(echo "$views" | awk -v ids="$old_ids" '
-    { has_replica[$4] }
+  ranges=$(echo "$views" | awk -v ids="$old_ids" -v ignored=" $(! accepts_loss || echo "$unreachable") " '
+    { split($2, at, ","); if (at[2] == "" || !index(ignored, " " at[2] " ")) has_replica[$4] }
     NF && index(ids, " " $1 " ") {
-      if ($3 !~ /fail|noaddr/ || NF > 8 && $3 !~ /fail(,|$)/) exit 1
+      if ($3 !~ /,fail|noaddr/ || NF > 8 && $3 !~ /fail(,|$)/) exit 1
       for (i = 9; i <= NF; i++) { has_slots[$1]; last = split($i, range, "-"); printf "%d %d ", range[1], range[last] }
     }
     END { for (id in has_slots) if (id in has_replica) exit 1 }') || return 1
@@ -89,7 +102,7 @@ meet_peers() {
     at=$(address_of "$peer")
     [ -n "$at" ] || continue
     echo "$known" |
-      awk -v at="$at:$port@" 'index($2, at) == 1 && $3 !~ /fail|noaddr|handshake/ && $8 == "connected" { found = 1 }
+      awk -v at="$at:$port@" 'index($2, at) == 1 && $3 !~ /,fail|noaddr|handshake/ && $8 == "connected" { found = 1 }
         END { exit !found }' ||
       { sent_meet=1 && query_self cluster meet "$at" "$port" >/dev/null; }
   done
@@ -124,18 +137,18 @@ epoch_of() { query "$1" cluster info | field cluster_current_epoch; }
 # A replica keeps using its master's old IP address, so attach it again if the address has changed.
 follow_master_address() {
   master=$(query_self cluster nodes | awk -v master_ip="$(query_self info replication | field master_host)" '
-    { split($2, at, ":"); if ($3 !~ /fail|noaddr/) address[$1] = at[1] }
+    { split($2, at, ":"); if ($3 !~ /,fail|noaddr/) address[$1] = at[1] }
     $3 ~ /myself,slave/ { my_master = $4 }
     END { if (master_ip != "" && my_master in address && address[my_master] != master_ip) print my_master }')
   [ -z "$master" ] || { log "replicating from $master" && query_self cluster replicate "$master" >/dev/null && return 1; }
 }
 
-# Forgets the old IDs of nodes that lost their data and rejoined with a new ID.
+# Forgets the old IDs of nodes that lost their data and rejoined. Only the node itself can confirm that it has a new ID.
 forget_old_ids() {
-  for id in $(query_self cluster nodes | awk '$3 ~ /fail/ && NF == 8 { split($2, at, ","); failed[$1] = at[2] }
-    $3 !~ /fail/ { split($2, at, ","); is_live[at[2]] }
-    END { for (id in failed) if (failed[id] in is_live) print id }'); do
-    query_self cluster forget "$id" >/dev/null
+  view_of 127.0.0.1 | while read -r id name flags _ _ has_slots; do
+    [ "${flags#*,fail}" != "$flags" ] && [ "$has_slots" = 0 ] && [ "$name" != - ] || continue
+    current_id=$(view_of "$name" </dev/null | awk -v name="$name" '$3 ~ /myself/ && $2 == name { print $1 }')
+    [ "${current_id:-$id}" = "$id" ] || query_self cluster forget "$id" </dev/null >/dev/null
   done
 }
 
@@ -143,24 +156,19 @@ forget_old_ids() {
 # master and its slots doesn't make the other nodes unready.
 knows_all_slots() { [ -e /data/whole ] || { [ "$(slots_assigned 127.0.0.1)" = 16384 ] && touch /data/whole; }; }
 is_ready() {
+  explain_wait || return
   case $(query_self cluster info) in
     *cluster_state:ok*) knows_all_slots || because "the node doesn't know the owners of all hash slots yet" || return ;;
     *cluster_state:*) because "the cluster hasn't formed, or a majority of its masters is unreachable" || return ;;
     *) replies_to_ping PONG && because 'the node has no data and is waiting until it can safely join the cluster' || return ;;
   esac
-  serves_slots || query_self info replication | grep -q '^master_link_status:up' ||
+  load_record && read_status 127.0.0.1 || because "the server didn't report its role" || return
+  if serves_slots; then
+    contains 'master stopping' "$my_state" || because "the master hasn't confirmed its role yet"
+  elif [ "$link" = up ]; then
+    { [ "$my_state" = ready ] && ! is_writing_first_aof; } || because "the replica hasn't saved its master's data yet"
+  else
     because "the node has no hash slots and hasn't synchronized with a master"
+  fi
 }
-serves_slots() { query_self cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
-
-# Runs a manual failover to the most up-to-date replica. The master pauses writes until the replica has caught up.
-transfer_role() {
-  pause_resharding
-  while serves_slots; do
-    replica=$(query_self info replication | awk -F '[=,]' '/state=online/ && $8 >= offset + 0 { offset = $8; ip = $2 } END { print ip }')
-    [ -n "$replica" ] || return 0
-    query "$replica" cluster failover >/dev/null
-    sleep 1
-  done
-}
-pause_resharding() { :; }
+serves_slots() { query "${1-127.0.0.1}" cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }

@@ -43,5 +43,5 @@ public sealed class RedisReplicationResource(string name, int replicas)
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
     NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
-        new(NodeScript.Replication) { ResizeParts = [NodeScript.ReplicationResize] };
+        new(NodeScript.Records, NodeScript.Replication) { ResizeParts = [NodeScript.ReplicationResize] };
 }

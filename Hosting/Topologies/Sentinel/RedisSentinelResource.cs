@@ -51,15 +51,16 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
     NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
-        (node.IsSentinel ? new NodeScript("sentinel.sh") : new(NodeScript.Replication, "watched.sh")) with
+        (node.IsSentinel
+            ? new NodeScript("monitoring.sh", "sentinel.sh")
+            : new(NodeScript.Records, NodeScript.Replication, "monitoring.sh", "watched.sh", "watched-handover.sh")) with
         {
             ResizeParts = node.IsSentinel ? ["sentinel-resize.sh"] : [NodeScript.ReplicationResize, "watched-resize.sh"],
             Variables = new Dictionary<string, string>(StringComparer.Ordinal)
             {
                 ["service"] = ServiceName,
-                ["monitor_settings"] =
-                    $"down-after-milliseconds {(long)Settings.DownAfter.TotalMilliseconds} failover-timeout "
-                    + $"{(long)Settings.FailoverTimeout.TotalMilliseconds}",
+                ["down_after"] = $"{(long)Settings.DownAfter.TotalMilliseconds}",
+                ["failover_timeout"] = $"{(long)Settings.FailoverTimeout.TotalMilliseconds}",
             },
         };
 

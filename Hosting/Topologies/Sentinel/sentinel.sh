@@ -1,19 +1,28 @@
 # Functions for a sentinel. A sentinel writes its state and its passwords to its configuration file, so that file is in /tmp, and only the
 # state is copied to the data volume. The settings are regenerated on every start.
 state_file=/data/sentinel.conf
-state_in() { grep -sE '^sentinel (myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel|known-replica) ' "$1"; }
+state_settings='myid|current-epoch|monitor|config-epoch|leader-epoch|known-sentinel|known-replica'
+state_in() { grep -sE "^sentinel (($state_settings) |down-after-milliseconds [^ ]* $held_down_after\$)" "$1"; }
 save_state() {
   state=$(state_in "$configuration")
-  [ -z "$state" ] || [ "$state" = "${saved_state-}" ] || { echo "$state" | save_file $state_file && saved_state=$state; }
+  [ -z "$state" ] || [ "$state" = "${saved_state-}" ] || { echo "$state" | save_file_durably $state_file && saved_state=$state; }
 }
 
 saved_settings() {
   # The configuration file is still there if only the container restarted, and it may be newer than the copy.
   save_state
-  known=$(state_in $state_file | grep -v '^sentinel known-replica')
+  known=$(state_in $state_file | grep -v '^sentinel known-replica' | sed "/^sentinel monitor /s/ $muted_quorum\$/ $(quorum)/")
   # Derive the ID from the node name. Otherwise, a sentinel that lost its file would be counted twice when the others compute a majority.
   echo "${known:-sentinel myid $(printf %s "$node" | sha1sum | cut -c 1-40)}"
   known_replicas
+  monitor_settings
+}
+
+monitor_settings() {
+  echo "$known" | grep -q '^sentinel monitor ' || return 0
+  echo "$known" | grep -q '^sentinel down-after' || echo "sentinel down-after-milliseconds $service $down_after"
+  echo "sentinel failover-timeout $service $failover_timeout"
+  [ -z "$password" ] || printf 'sentinel auth-pass %s "%s"\n' "$service" "$password"
 }
 
 # Lists every server except the master as a known replica. The sentinel's saved list isn't reused, because a sentinel that started before
@@ -35,7 +44,7 @@ rotation_attempts=60
 wait_to_start() {
   [ -n "$previous_hash" ] && is_rejected_by_peer || return 0
   log 'waiting for the other nodes to accept the new password'
-  (umask 077 && { settings && previous_password_settings; } >/tmp/placeholder.conf)
+  (umask 077 && { settings && default_user_settings; } >/tmp/placeholder.conf)
   $server /tmp/placeholder.conf --sentinel >/dev/null &
   placeholder_pid=$!
   while is_rejected_by_peer && [ $rotation_attempts -gt 0 ]; do
@@ -47,7 +56,7 @@ wait_to_start() {
   wait $placeholder_pid
 }
 
-applied_quorum=
+max_quick_retries=25
 reconcile() {
   master=$(query_self sentinel get-master-addr-by-name "$service" | head -n 1)
   if [ -z "$master" ]; then
@@ -57,13 +66,19 @@ reconcile() {
     query_self sentinel remove "$service" >/dev/null
     monitor "$(host_of "$master")"
   fi
-  [ "$applied_quorum" = "$(quorum)" ] || { [ "$(apply_settings)" = OK ] && applied_quorum=$(quorum); } || return 1
-  forget_removed_nodes
+  apply_settings && forget_removed_nodes
 }
 forget_removed_nodes() { :; }
+monitor() { log "monitoring $1" && start_monitoring 127.0.0.1 "$1" >/dev/null; }
 
-quorum() { echo $(($(count "$sentinels") / 2 + 1)); }
-monitor() { applied_quorum='' && log "monitoring $1" && query_self sentinel monitor "$service" "$1" "$server_port" "$(quorum)" >/dev/null; }
+# Applies a new quorum after a resize, and the other settings if this sentinel was interrupted when it began to monitor the master.
+apply_settings() {
+  # shellcheck disable=SC2046 # Each word is an argument.
+  set -- $(master_field 127.0.0.1 quorum failover-timeout)
+  [ $# -gt 0 ] || return
+  [ "$2" = "$failover_timeout" ] || configure_monitor 127.0.0.1 >/dev/null
+  contains "$(quorum) $muted_quorum" "$1" || [ "$(query_self sentinel set "$service" quorum "$(quorum)")" = OK ]
+}
 
 # Succeeds if this sentinel monitors a healthy master by its short name, but the master announces a fully qualified name.
 has_new_name() {
@@ -71,27 +86,17 @@ has_new_name() {
     query_server "$1" config get replica-announce-ip | grep -qxF "$(host_of "$1")"
 }
 
-# master_field SENTINEL FIELD: prints a field of the SENTINEL MASTER reply.
-master_field() { query "$1" sentinel master "$service" | awk -v name="$2" 'NR % 2 { key = $0; next } key == name'; }
-
-# shellcheck disable=SC2086 # Each word is an argument.
-apply_settings() {
-  if [ -z "$password" ]; then
-    query_self sentinel set "$service" quorum "$(quorum)" $monitor_settings
-  else
-    printf %s "$REDIS_PASSWORD" | query_self -x sentinel set "$service" quorum "$(quorum)" $monitor_settings auth-pass
-  fi
-}
-
-# Prints the master that the other sentinels report or, failing that, the server that has all replicas connected. Waiting for all replicas
-# matters because a sentinel discovers replicas from the master only periodically.
+# Prints the master that the other sentinels report or, failing that, the server that has all replicas connected and eligible. A sentinel
+# reads a master's replicas and their priorities only every 10 seconds, so it couldn't fail over until then.
 find_master() {
   for peer in $(peers); do master_field "$peer" ip; done | grep . | head -n 1 | grep . && return
-  for host in $servers; do
-    query_server "$host" info replication | awk -F : -v replicas=$(($(count "$servers") - 1)) '
-      { value[$1] = $2 } END { exit value["role"] != "master" || value["connected_slaves"] < replicas }' && host_of "$host" && return
-  done
+  for host in $servers; do has_all_replicas "$host" && are_replicas_eligible "$host" && host_of "$host" && return; done
 }
+has_all_replicas() {
+  query_server "$1" info replication | awk -F : -v replicas=$(($(count "$servers") - 1)) '
+    { value[$1] = $2 } END { exit value["role"] != "master" || value["connected_slaves"] < replicas }'
+}
+are_replicas_eligible() { for replica in $servers; do [ "$replica" = "$1" ] || ! is_closed_to_sentinels "$replica" || return; done; }
 
 # Rejects new failover requests, and finishes the current failover. Otherwise, this sentinel could promote a replica and exit before the
 # others learn of it. The next failover would then discard the writes that the replica has accepted.

@@ -1,4 +1,4 @@
-# Functions for a server that is monitored by sentinels. The sentinels determine which node is the master.
+# Functions for a server that is monitored by sentinels. The sentinels replace a failed master, but only with an eligible replica.
 reconcile() { follow_master && remove_short_name; }
 
 # A sentinel that still lists this server under its short name would treat it as two replicas, and during a failover would make it
@@ -6,77 +6,129 @@ reconcile() { follow_master && remove_short_name; }
 remove_short_name() {
   [ -n "$domain" ] || return 0
   for host in $sentinels; do
-    if query_sentinel "$host" sentinel replicas "$service" | grep -qx "$node:$server_port" && [ "$(reported_master)" != changing ]; then
+    if query_sentinel "$host" sentinel replicas "$service" | grep -qx "$node:$server_port" && ! is_failing_over; then
       log "resetting $host, which knows this node by its short name" && query_sentinel "$host" sentinel reset "$service" >/dev/null
     fi
   done
 }
 
-# Prints the master that the sentinels report, or "changing" during a failover. If they disagree, the highest config epoch wins.
-reported_master() { name_of "$(reported_host)"; }
-reported_host() {
-  for host in $sentinels; do
-    query_sentinel "$host" sentinel master "$service" | awk '
-      NR % 2 { key = $0; next } { value[key] = $0 }
-      END { if (value["ip"]) print value["config-epoch"], value["flags"] ~ /failover_in_progress/ ? "changing" : value["ip"] }'
-  done | sort -rn | awk 'NR == 1 { name = $2 } $2 == "changing" { name = $2 } END { print name }'
+# Prints SENTINEL MASTER CONFIG_EPOCH VIEW RESTRICTION for each sentinel that replies, with the highest epoch first. VIEW is none (it has no
+# master yet), changing, down or healthy. RESTRICTION is held, muted or '-'.
+ask_sentinels() { { for host in $sentinels; do describe_sentinel "$host" & done && wait; } | sort -k 3,3nr; }
+describe_sentinel() {
+  reply=$(query_sentinel "$1" sentinel master "$service")
+  case $reply in 'ERR No such master'*) echo "$1 - 0 none -" && return ;; esac
+  # shellcheck disable=SC2046 # Each word is an argument.
+  set -- "$1" $(echo "$reply" | sentinel_fields ip config-epoch flags role-reported role-reported-time down-after-milliseconds quorum)
+  [ $# -gt 1 ] || return 0
+  case $4 in
+    *failover_in_progress*) view=changing ;;
+    master) if [ "$5" = master ] || [ "$6" -lt $info_milliseconds ]; then view=healthy; else view=down; fi ;;
+    *) view=down ;;
+  esac
+  if [ "$7" = $held_down_after ]; then restriction=held; elif [ "$8" = $muted_quorum ]; then restriction=muted; else restriction=-; fi
+  echo "$1 $(name_of "$2") $3 $view $restriction"
 }
 
-# Asks one sentinel to promote a replica, at most once every 10 seconds. Repeating the request before all sentinels know about the failover
-# could promote a second replica that lacks the latest writes. A failover that is already in progress counts as success.
-fail_over() {
-  [ $(($(date +%s) - $(cat "$failover_time_file" 2>/dev/null || echo 0))) -ge 10 ] || return 0
-  for host in $sentinels; do
-    case $(query_sentinel "$host" sentinel failover "$service") in
-      OK | INPROG*) date +%s >"$failover_time_file" && return ;;
-    esac
+# A sentinel reads its master's role at this interval. It considers the master down if it has been a replica for two intervals.
+info_milliseconds=10000
+
+# sentinels_where CONDITION: prints the sentinels in $reports that match an awk condition.
+sentinels_where() {
+  echo "$reports" | awk -v self="$node" "NF { master = \$2; view = \$4; restriction = \$5; if ($1) print \$1 }"
+}
+is_majority() { [ "$(count "$(sentinels_where "$1" | xargs)")" -ge "$(quorum)" ]; }
+reported_master() { echo "$reports" | awk 'NR == 1 { print $2 }'; }
+is_failing_over() { ask_sentinels | grep -q ' changing '; }
+can_promote() { reports=$(ask_sentinels) && is_majority 1 || because 'waiting for a majority of the sentinels to respond'; }
+
+# Sentinels don't select a replica with priority 0. They may have cached its priority, so it also rejects their SLAVEOF command.
+default_user_rules=-slaveof
+saved_settings() { record_settings && echo 'replica-priority 0'; }
+refuse_promotion() { close_to_sentinels 127.0.0.1; }
+close_to_sentinels() {
+  query "$1" config set replica-priority 0 >/dev/null
+  [ "$(query "$1" acl setuser default -slaveof)" = OK ]
+}
+open_to_sentinels() {
+  query_self config set replica-priority "$(setting '(replica|slave)-priority' 100)" >/dev/null
+  query_self acl setuser default +slaveof >/dev/null
+}
+
+# Opens a replica once no sentinel is about to replace its master. The master may begin to stop at any time, so that's checked last.
+allow_promotion() {
+  stop_waiting
+  is_closed_to_sentinels 127.0.0.1 || return 0
+  reports=$(ask_sentinels)
+  is_majority 1 || return
+  is_majority "view == \"none\" || master == \"$my_master\" && view == \"healthy\" && restriction != \"held\"" &&
+    [ -z "$(sentinels_where "master == \"$my_master\" && view == \"changing\"")" ] ||
+    wait_because "waiting for the sentinels to report $my_master as a healthy master" || return
+  open_to_sentinels
+  contains 'master legacy' "$(describe_copy "$my_master" | cut -d ' ' -f 3)" || { refuse_promotion; return 1; }
+}
+
+# A replica of version 0.6 or earlier wouldn't open itself again, so the sentinels must be idle instead.
+close_other_replicas() {
+  for replica in $(copies_where 'name != self && role == "slave" && state != "legacy"'); do close_to_sentinels "$replica" || return; done
+  [ -z "$(copies_where 'state == "legacy"')" ] || ! is_failing_over
+}
+
+# Succeeds if this node was the last master, and no sentinel has replaced it. It then doesn't have to hear from every replica.
+is_last_master_confirmed() {
+  [ "$chosen:$my_master:$my_copy" = "$node:$node:whole" ] && [ "$my_kind" != leaving ] || return
+  reports=$(ask_sentinels)
+  [ "$(sentinels_where 'master == self && view == "healthy"' | wc -l)" -eq "$(count "$sentinels")" ]
+}
+
+must_yield_to() { reports=$(ask_sentinels) && is_majority "master == \"$1\"" && [ "$(reported_master)" = "$1" ]; }
+
+# A sentinel that promoted this node announces it within a second, so give it the time to do that.
+announcement_delay=3
+begin_leading() {
+  predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay))
+  [ -z "${1-}" ] || { reports=$(ask_sentinels) && predecessor=$(reported_master) announce_at=0; }
+}
+
+# Makes the sentinels monitor this master, and lifts the restrictions that an earlier master left on them.
+confirm_leadership() {
+  reports=$(ask_sentinels)
+  ! is_majority 'master == self' || predecessor=
+  for named in $(echo "$reports" | awk -v self="$node" '$2 != self && $2 != "-" { print $2 }' | sort -u); do
+    [ "$(date +%s)" -ge "${announce_at:-0}" ] && is_superseded "$named" && announce "$node"
+    return 1
   done
-  return 1
-}
-failover_time_file=/tmp/failover
-
-# Succeeds if a majority of the sentinels respond. The rest can't have promoted a replica on their own. A master that restarts before the
-# sentinels must wait for them before resuming its role.
-has_sentinel_majority() {
-  for host in $sentinels; do query_sentinel "$host" ping; done |
-    awk -v all="$(count "$sentinels")" '/PONG/ { replies++ } END { exit replies * 2 <= all }'
+  ! is_closed_to_sentinels 127.0.0.1 || open_to_sentinels
+  [ "$my_kind" != leaving ] || return 0
+  for host in $(sentinels_where 'master == self && view == "healthy" && restriction != "-"'); do release_sentinel "$host"; done
+  [ -z "$(sentinels_where 'restriction != "-"')" ]
 }
 
-# Prints the master that the sentinels report. If that is this node and it has lost its data, asks the sentinels to promote a replica. If
-# the sentinels know no master or no replica is left, the master is chosen as it is without Sentinel.
-choose_master() {
-  has_sentinel_majority || return 0
-  master=$(reported_master)
-  [ -n "$master" ] || master=$(find_master)
-  if [ "$master" = "$node" ] && [ "$1" != "$node" ]; then
-    fail_over && return
-    master=
+# Succeeds if a node isn't a master, or is the master that this node replaced and doesn't respond.
+is_superseded() {
+  [ -z "$(copies_where 'role == "master" && name != self')" ] &&
+    { [ -z "$(missing_from_survey "$1")" ] || [ "$1" = "${predecessor-}" ]; }
+}
+
+release_sentinel() {
+  query_sentinel "$1" sentinel set "$service" down-after-milliseconds "$down_after" >/dev/null
+  unmute_sentinel "$1"
+}
+unmute_sentinel() { query_sentinel "$1" sentinel set "$service" rename-command SLAVEOF SLAVEOF quorum "$(quorum)" >/dev/null; }
+
+# announce MASTER: makes the sentinels in $reports switch to a master, with a higher configuration epoch than any of them has.
+announce() {
+  log "announcing $1 to the sentinels"
+  config_epoch=$(echo "$reports" | awk 'NR == 1 { print $3 + 1 }')
+  (for host in $(sentinels_where 'view != "none"'); do announce_to "$host" "$(host_of "$1")" & done && wait) >/dev/null
+}
+
+# A sentinel accepts a new configuration only from a peer, in a hello message. Without peers, it's configured again instead.
+announce_to() {
+  sender=$(query_sentinel "$1" sentinel sentinels "$service" | sentinel_fields ip port runid | head -n 1 | tr ' ' ,)
+  if [ -n "$sender" ]; then
+    query_sentinel "$1" publish __sentinel__:hello "$sender,$config_epoch,$service,$2,$server_port,$config_epoch"
+  elif [ "$(master_field "$1" num-other-sentinels)" = 0 ]; then
+    query_sentinel "$1" sentinel remove "$service" && start_monitoring "$1" "$2"
   fi
-  echo "${master:-$(best_candidate)}"
-}
-
-# Fails over through the sentinels, because FAILOVER would bypass them. First blocks writes and waits for all replicas to catch up. Writes
-# stay blocked until the server exits, because it remains a master for a few more seconds.
-transfer_role() {
-  is_master 127.0.0.1 && query_self info replication | grep -q state=online || return 0
-  until [ "$(query_self config set min-replicas-to-write 1000)" = OK ] && last_write=$(replication_offset); do sleep 0.1; done
-  until replicas_have_reached "$last_write"; do sleep 0.1; done
-  while new=$(reported_master); do
-    case $new in
-      "$node") fail_over ;;
-      '' | changing) ;;
-      *) break ;;
-    esac
-    sleep 0.2
-  done
-  record_master "$new"
-}
-replication_offset() { query_self info replication | sed -n 's/^master_repl_offset://p' | grep .; }
-
-# replicas_have_reached OFFSET: the offset is fixed, because the sentinels' messages keep advancing the master's while writes are blocked.
-replicas_have_reached() {
-  query_self info replication | awk -v target="$1" -F '[:,=]' '
-    /^master_repl_offset/ { has_replied = 1 }
-    /state=online/ { for (i = 2; i < NF; i++) if ($i == "offset" && $(i + 1) < target + 0) is_behind = 1 }
-    END { exit !has_replied || is_behind }'
 }
