@@ -153,15 +153,17 @@ newest_epoch() { echo "$copies" | awk 'NR == 1 { print $4 + 0 }'; }
 newest_master() { echo "$copies" | awk 'NR == 1 && $4 > 1 { print $5 }'; }
 
 # choose_copy MASTER: prints the node that should be the master. That's the last master if it still has all its data, or else the newest
-# copy. An assumed epoch is one more than the epoch that the successor had as a replica.
+# copy. An assumed epoch only names the master. Its data ranks with the epoch before it.
 choose_copy() {
   echo "$copies" | awk -v last_master="$1" '
-    NR == 1 { chosen = $1; required_epoch = $8 == "legacy" ? 0 : $8 == "assumed" ? $4 - 1 : $4 }
-    $1 == last_master && $7 == "whole" && ($4 >= required_epoch || $8 == "legacy") { chosen = $1 }
-    END { print chosen }'
+    { epoch = $8 == "assumed" ? $4 - 1 : $4 }
+    NR == 1 { required_epoch = $8 == "legacy" ? 0 : epoch }
+    NR == 1 || epoch > best_epoch || epoch == best_epoch && $6 > best_offset { best = $1; best_epoch = epoch; best_offset = $6 }
+    $1 == last_master && $7 == "whole" && ($4 >= required_epoch || $8 == "legacy") { resumed = $1 }
+    END { print (resumed != "" ? resumed : best) }'
 }
 
-# claim_epoch [NEWEST_EPOCH]: records this node as the master. Epochs follow the clock, so that a promotion by hand also supersedes the
+# claim_epoch NEWEST_EPOCH: records this node as the master. Epochs follow the clock, so that a promotion by hand also supersedes the
 # epochs of unreachable nodes. They advance by at least two, so that they supersede an assumed epoch.
 claim_epoch() {
   my_epoch=$(printf '%s\n' $((my_epoch + 2)) $((${1:-0} + 2)) "$(date +%s)" | sort -n | tail -n 1)
@@ -176,7 +178,7 @@ assume_master() {
 
 # Updates the record of a master, and claims an epoch if the node has just been promoted.
 record_master_role() {
-  [ "$my_state" = master ] || claim_epoch
+  [ "$my_state" = master ] || claim_epoch 0
   my_offset=$position
   save_record
   set_state master
@@ -187,7 +189,9 @@ prove_copy() {
   # shellcheck disable=SC2046 # Each word is an argument.
   set -- $(describe_copy "$1")
   read_status 127.0.0.1 && [ "${2-}:$link:${9-}" = "master:up:$history" ] || return
-  if [ "$5" = "$1" ] && [ "$3" != legacy ]; then
+  if [ "$5" = "$1" ] && [ "$3" != legacy ] && [ "$8" != assumed ]; then
+    # A replica that is still catching up must not outrank the copies of the previous epoch.
+    [ "$my_epoch" = "$4" ] || [ "$position" -ge "$6" ] || return
     my_epoch=$4 my_master=$1 my_offset=$position my_copy=whole my_kind=confirmed
   else
     assume_master "$1"
@@ -201,6 +205,12 @@ close_if_resynchronizing() {
 }
 close_replica() { refuse_promotion; set_state closed; }
 refuse_promotion() { :; }
+
+# A master pauses writes for a handover, and they stay paused if it can't tell whether its successor was promoted.
+handover_pause_milliseconds=20000
+exit_pause_milliseconds=60000
+pause_writes() { [ "$(query_self client pause "$1" write)" = OK ]; }
+resume_writes() { query_self client unpause >/dev/null; }
 
 # Prints the eligible replica that has the most data. Unlike the state, the master's own list shows whether the replica is connected.
 choose_successor() {
@@ -223,16 +233,17 @@ is_legacy() { [ -n "$(copies_where "name == \"$1\" && state == \"legacy\"")" ]; 
 # Records the node's final role and offset, and keeps other nodes from choosing it as a successor.
 record_stop() {
   load_record && read_status 127.0.0.1 && [ "$is_loading" = 0 ] && [ "$my_state" != starting ] || return 0
-  if [ "$role" = master ] && is_proven_master; then
-    [ "$my_master" = "$node" ] && contains 'master stopping' "$my_state" || claim_epoch
+  if [ "$role:$my_master" = "master:$node" ] && contains 'master stopping' "$my_state"; then
     my_offset=$position
+  elif [ "$role" = master ]; then
+    record_unclaimed_role
   elif [ "$my_state" = ready ] && follows_recorded_master "$my_master"; then
     my_offset=$position
   fi
   save_record
   set_state stopping
 }
-is_proven_master() { :; }
+record_unclaimed_role() { claim_epoch 0; }
 
 # The reason why the node is waiting. The health check prints it, and it's logged if the wait isn't just a part of a normal restart.
 waiting_file=/tmp/waiting

@@ -73,7 +73,6 @@ leave_topology() {
 # A master that restarts while it's being removed resumes its role. The remaining nodes wait for it, because it may have the latest writes.
 keep_serving() {
   refresh_record || return
-  # shellcheck disable=SC2086 # Each word is an argument.
   copies=$(survey $nodes)
   if [ "$role" = master ] || contains "$my_master $(newest_master)" "$node"; then follow_master >&2; fi
 }

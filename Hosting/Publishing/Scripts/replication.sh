@@ -23,7 +23,7 @@ adopt_legacy_volume() {
 
 # A replica that has synchronized stays ready while its master is down, so that it keeps serving reads.
 master_down_marker=/tmp/master-down
-wait_to_start() { rm -f $master_down_marker && restore_record; }
+wait_to_start() { rm -f $master_down_marker $handover_file && restore_record; }
 saved_settings() { record_settings; }
 max_quick_retries=25
 
@@ -36,7 +36,7 @@ follow_master() {
 }
 
 lead() {
-  [ "$my_state" = master ] || begin_leading
+  [ "$my_state" = master ] || accept_promotion || return
   synchronized_history=$history
   record_master_role
   copies=$(survey_members)
@@ -49,9 +49,11 @@ lead() {
     wait_because "$rival was promoted while $node was the master. Run 'sh $0 promote' on the one whose data you want to keep."
   fi
 }
-begin_leading() { :; }
+accept_promotion() { :; }
+prepare_promotion() { :; }
 confirm_leadership() { :; }
 must_yield_to() { [ -n "$availability_seconds" ] && ! is_legacy "$1"; }
+detach() { query_self replicaof 127.0.0.1 "$idle_port" >/dev/null; }
 replicate_from() { query_self replicaof "$(host_of "$1")" "$port" >/dev/null; }
 
 follow() {
@@ -101,11 +103,14 @@ survey_members() (
   echo "$copies"
 )
 
-# Prints the master to replicate from. It never changes from one master to another, and never returns a master of an earlier epoch.
+# Prints the master to replicate from. It never changes from one master to another. It also skips a master of an earlier epoch, and one that
+# hasn't claimed an epoch, whose promotion may have been abandoned.
 find_master() {
+  required_epoch=$((my_epoch - 1))
+  [ "$my_kind" != legacy ] || required_epoch=0
   {
     copies_where "role == \"master\" && name == \"$followed\""
-    copies_where "role == \"master\" && (state != \"master\" || epoch + 1 >= $my_epoch || \"$my_kind\" == \"legacy\")"
+    copies_where "role == \"master\" && (state == \"legacy\" || state == \"master\" && epoch >= $required_epoch)"
   } | head -n 1
 }
 
@@ -114,10 +119,8 @@ connect_to() {
   rm -f $master_down_marker
   if [ "$1" != "$followed" ]; then
     log "replicating from $1" && replicate_from "$1"
-  elif is_stuck_connecting; then
-    query_self replicaof 127.0.0.1 "$idle_port" >/dev/null
-    replicate_from "$1"
   else
+    ! is_stuck_connecting || detach
     replicate_from "$1"
   fi
 }
@@ -128,15 +131,16 @@ is_stuck_connecting() { [ "$(role_of 127.0.0.1 | cut -d ' ' -f 3)" = connecting 
 # Promotes this node if the records show that it should be the master.
 elect() {
   is_elected || return
+  [ "$my_state" != ready ] || my_offset=$position
   set_state candidate
+  [ "$followed" = "$node" ] || detach
   close_other_replicas
   is_closed=$?
   copies=$(survey_members)
-  if [ $is_closed = 0 ] && is_elected; then become_master; else set_state closed; fi
+  if [ $is_closed = 0 ] && is_elected && prepare_promotion; then become_master; else set_state closed; fi
 }
 is_elected() {
   last_master=$(newest_master)
-  # shellcheck disable=SC2086 # Each word is an argument.
   missing=$(missing_from_survey $nodes ${last_master#-} | sort -u)
   chosen=$(choose_copy "$last_master")
   if [ -n "$missing" ] && ! is_last_master_confirmed && ! prefers_availability; then wait_for_nodes "$missing" "$chosen" || return; fi
@@ -144,7 +148,8 @@ is_elected() {
   [ -z "$rival" ] || wait_because "waiting for $rival, which is or may become the master" || return
   rival=$(legacy_rival)
   [ -z "$rival" ] || wait_for_nodes "$rival" "$chosen" || return
-  [ "$chosen" = "$node" ] || wait_because "waiting for $chosen, which has the latest writes, to become the master"
+  [ "$chosen" = "$node" ] || wait_because "waiting for $chosen, which has the latest writes, to become the master" || return
+  ! is_writing_first_aof || wait_because 'saving its copy before it becomes the master'
 }
 is_last_master_confirmed() { return 1; }
 close_other_replicas() { :; }
@@ -158,7 +163,6 @@ legacy_rival() {
 become_master() {
   read_status 127.0.0.1 || return
   log "becoming the master${missing:+ without $(echo "$missing" | xargs), whose latest writes are lost if it has any}"
-  begin_leading by_itself
   claim_epoch "$(newest_epoch)"
   save_record
   query_self replicaof no one >/dev/null
@@ -171,8 +175,10 @@ promote_by_request() {
     answer_promotion "$node is replicating from $upstream. To fail over without a loss, run 'sh $0 leave' there."
   elif reason=$(can_promote); then
     close_other_replicas
-    become_master || return
-    for rival in $(copies_where 'role == "master" && name != self'); do query "$rival" replicaof "$(host_of "$node")" "$port" >/dev/null; done
+    prepare_promotion && become_master || return
+    for rival in $(copies_where 'role == "master" && name != self'); do
+      query "$rival" replicaof "$(host_of "$node")" "$port" >/dev/null
+    done
     confirm_promotion
   else
     answer_promotion "$reason"
@@ -204,32 +210,56 @@ prepare_to_stop() {
   record_stop
 }
 
+# This file has the ID of the process that is handing the role over.
+handover_file=/tmp/handover
+is_handing_over() { [ -s $handover_file ] && kill -0 "$(cat $handover_file)" 2>/dev/null; }
+
 # Tries the eligible replicas until one has taken over. The caller limits the time.
 transfer_role() {
   load_record
-  contains 'master stopping' "$my_state" || return 0
+  contains 'master stopping' "$my_state" && [ "$my_master" = "$node" ] && [ "$my_kind" != assumed ] || return 0
+  echo $$ >$handover_file
   until [ "$(query_self role | head -n 1)" = slave ] || ! is_server_listening; do
     # shellcheck disable=SC2046 # Each word is an argument.
     copies=$(survey $(peers))
     successor=$(choose_successor)
-    [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } || return 0
+    [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } || break
     my_kind=leaving
     read_status 127.0.0.1 && save_record && publish_record && hand_over_to "$successor"
   done
+  rm -f $handover_file
 }
 hand_over_to() { fail_over_to "$1"; }
 
-# FAILOVER pauses writes until the replica has caught up, and then swaps the roles of the two servers.
+# FAILOVER waits until the replica has caught up, and then swaps the roles of the two servers.
 failover_milliseconds=10000
 fail_over_to() {
   announced=$(replicas_of 127.0.0.1 online | grep -E "^$1(\.|\$)" | head -n 1)
+  pause_writes $handover_pause_milliseconds || return
   query_self failover to "${announced:-$1}" "$port" timeout $failover_milliseconds >/dev/null
-  # A busy server may not reply, which doesn't mean that the failover has ended.
-  until query_self info replication | grep -q '^master_failover_state:no-failover$'; do is_server_listening && sleep 0.02 || return; done
+  await_failover "$1" || return
+  resume_writes
   until read_status 127.0.0.1; do is_server_listening || return; done
-  if [ "$role" = master ]; then my_kind=confirmed; else assume_master "$upstream"; fi
+  if [ "$role" = master ]; then my_kind=confirmed; else assume_master "$1"; fi
   [ "$role:$my_state" != slave:master ] || my_state=ready
   save_record
   publish_record
   [ "$role" != master ]
+}
+
+# await_failover REPLICA: waits until the outcome is known. A server also aborts a failover if it only missed the replica's reply.
+await_failover() {
+  while is_failing_over_to "$1"; do is_server_listening || return; done
+}
+is_failing_over_to() {
+  case $(query_self info replication) in
+    *role:slave*master_failover_state:no-failover*) return 1 ;;
+    *master_failover_state:no-failover*) ;;
+    *) return 0 ;;
+  esac
+  case $(role_of "$1") in
+    slave*) return 1 ;;
+    master) query_self acl setuser default +replicaof >/dev/null && replicate_from "$1" ;;
+  esac
+  sleep 0.1
 }

@@ -104,6 +104,7 @@ guard_shard() {
 # This file exists while a node that started as a master doesn't know whether it's still the master.
 unproven_marker=/tmp/unproven
 is_proven_master() { [ ! -e $unproven_marker ]; }
+record_unclaimed_role() { ! is_proven_master || claim_epoch 0; }
 
 lead_shard() {
   [ ! -e $promotion_request ] || { rm -f $unproven_marker && confirm_promotion; }
@@ -121,9 +122,7 @@ can_resume() {
   [ -n "$shard_replicas" ] && contains "$(echo "$voters" | xargs)" "$node" || return 0
   is_majority_of_voters "$node $(voters_where hears_owner)" ||
     wait_because "waiting for a majority of the masters to confirm that $node still owns its hash slots" || return
-  # shellcheck disable=SC2086 # Each word is an argument.
-  copies=$(survey $shard_replicas)
-  for replica in $(copies_where 'state != "legacy"'); do configure "$replica" cluster-replica-no-failover yes || return; done
+  close_shard_replicas || return
   survey_shard
   rival=$(copies_where 'name != self && role == "master" && epoch' | head -n 1)
   [ -z "$rival" ] || ! serves_slots "$rival" || wait_because "waiting to replicate from $rival, which has replaced this node" || return
@@ -135,6 +134,12 @@ can_resume() {
   [ "$chosen" = "$node" ] || ask_legacy_replica || wait_because "waiting for $chosen, which has the latest writes, to take over" || return
   claim_epoch "$(newest_epoch)"
 }
+close_shard_replicas() {
+  copies=$(survey $shard_replicas)
+  for replica in $(copies_where 'role == "slave" && state != "legacy"'); do
+    configure "$replica" cluster-replica-no-failover yes || return
+  done
+}
 hears_owner() { sees_owner "$1" '!is_ping_pending'; }
 trusts_owner() { sees_owner "$1" '!is_ping_pending && flags !~ /,fail/'; }
 
@@ -143,9 +148,7 @@ ask_legacy_replica() { ! is_legacy "$chosen" || query "$chosen" cluster failover
 
 # Sets $copies, $missing and $chosen for this shard. A record that names another master may be from another shard, so it ranks lowest.
 survey_shard() {
-  # shellcheck disable=SC2086 # Each word is an argument.
   copies=$(survey "$owner" $shard_replicas | awk -v owner="$owner" '$1 != owner && $5 != owner && $4 > 1 { $4 = 1 } 1' | newest_first)
-  # shellcheck disable=SC2086 # Each word is an argument.
   missing=$(missing_from_survey "$owner" $shard_replicas)
   chosen=$(choose_copy "$owner")
 }
@@ -185,10 +188,8 @@ refuse_promotion() { configure 127.0.0.1 cluster-replica-no-failover yes; }
 # Version 0.6 and earlier mistake the 'nofailover' flag for a failure, so a synchronized replica doesn't set it while such a node remains.
 is_upgrading() {
   [ -z "${is_upgraded-}" ] && [ "$my_state:$link" = ready:up ] || return
-  # shellcheck disable=SC2086 # Each word is an argument.
   copies=$(survey $nodes)
   [ -z "$(copies_where 'state == "legacy"')" ] || return 0
-  # shellcheck disable=SC2086 # Each word is an argument.
   [ -n "$(missing_from_survey $nodes)" ] || is_upgraded=yes
   return 1
 }
@@ -202,7 +203,7 @@ replace_owner() {
     stop_waiting
   elif [ -n "$missing" ] && ! prefers_availability; then
     wait_for_nodes "$missing" "$(copies_where "name != \"$owner\"" | head -n 1)"
-  elif [ "$chosen" != "$node" ] || [ -n "$(copies_where "name == \"$owner\" && state == \"starting\"")" ]; then
+  elif [ "$chosen" != "$node" ] || is_writing_first_aof || [ -n "$(copies_where 'state == "starting"')" ]; then
     wait_because "waiting for $chosen, which has the latest writes, to serve the shard"
   elif [ "$(date +%s)" -ge "${next_election:-0}" ]; then
     log "taking over from $owner, which is unreachable or doesn't have the latest writes"
@@ -247,21 +248,21 @@ save_notices() {
   [ "$notices" = "$(cat $notices_file 2>/dev/null)" ] || echo "$notices" | save_file_durably $notices_file
 }
 notice_settings() {
-  [ ! -e $notices_file ] || while read -r name epoch; do [ -z "$name" ] || user_setting "$notice_prefix$name off ~$epoch"; done <$notices_file
+  grep -s . $notices_file | while read -r name epoch; do user_setting "$notice_prefix$name off ~$epoch"; done
 }
 
 # Writes stay paused until the server exits, because a replica can still win an election that CLUSTER FAILOVER started.
-exit_pause_milliseconds=60000
 notice_timeout=5
 leave_notice() {
-  [ "$role" = master ] && read_shard && [ -n "$shard_replicas" ] && serves_slots || return 0
-  query_self client pause $exit_pause_milliseconds write >/dev/null
+  [ "$role" = master ] && read_shard && [ -n "$shard_replicas" ] && serves_slots 127.0.0.1 || return 0
+  pause_writes $exit_pause_milliseconds
   (
     for peer in $(nodes_where 'flags !~ /myself/'); do
       with_timeout $notice_timeout query "$peer" acl setuser "$notice_prefix$node" reset "~$my_epoch" >/dev/null &
     done
     wait
   )
+  close_shard_replicas
   log 'stopping without a successor, so its hash slots are unavailable until this node is back'
 }
 
@@ -272,14 +273,12 @@ prepare_to_stop() {
 }
 
 # Runs a manual failover to the eligible replica that has the most data.
-handover_pause_milliseconds=20000
 transfer_role() {
   pause_resharding
   load_record
   while is_server_listening && is_proven_master; do
     read_status 127.0.0.1 && read_shard || continue
-    [ "$role" = master ] && serves_slots || break
-    # shellcheck disable=SC2086 # Each word is an argument.
+    [ "$role" = master ] && serves_slots 127.0.0.1 || break
     copies=$(survey $shard_replicas)
     successor=$(choose_successor)
     [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } || return 0
@@ -287,11 +286,11 @@ transfer_role() {
   done
 }
 fail_over_to() {
-  [ "$(query_self client pause $handover_pause_milliseconds write)" = OK ] || return
+  pause_writes $handover_pause_milliseconds || return
   query "$1" cluster failover >/dev/null
   deadline=$(($(date +%s) + manual_failover_seconds))
   until [ "$(query_self role | head -n 1)" = slave ]; do [ "$(date +%s)" -le $deadline ] && sleep 0.02 || return; done
-  query_self client unpause >/dev/null
+  resume_writes
   assume_master "$1"
   save_record
   publish_record

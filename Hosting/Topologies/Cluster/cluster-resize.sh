@@ -135,11 +135,11 @@ forget_step() {
 }
 
 leave_topology() {
-  ! serves_slots || meet_peers
+  ! serves_slots 127.0.0.1 || meet_peers
   follow_master_address >&2
   own_id=$(query_self cluster myid)
   waiting="waiting for ${nodes%% *} to remove this node from the cluster; its log shows the progress"
-  [ ${#own_id} = 40 ] && ! serves_slots || because "$waiting" || return
+  [ ${#own_id} = 40 ] && ! serves_slots 127.0.0.1 || because "$waiting" || return
   for member in $nodes; do
     [ "$(slots_assigned "$member")" = 16384 ] && view=$(query "$member" cluster nodes) && [ -n "$view" ] &&
       ! echo "$view" | grep -q "^$own_id " || because "$waiting" || return

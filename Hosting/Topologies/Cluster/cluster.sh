@@ -32,7 +32,7 @@ placeholder_settings() {
   settings | grep -E '^(port |tls-)'
   echo 'protected-mode no'
   echo 'save ""'
-  (my_state=closed && record_settings)
+  my_state=closed record_settings
   echo "replicaof 127.0.0.1 $idle_port"
   [ -z "$password" ] || printf 'requirepass "%s"\nmasterauth "%s"\n' "$password" "$password"
 }
@@ -163,7 +163,7 @@ is_ready() {
     *) replies_to_ping PONG && because 'the node has no data and is waiting until it can safely join the cluster' || return ;;
   esac
   load_record && read_status 127.0.0.1 || because "the server didn't report its role" || return
-  if serves_slots; then
+  if serves_slots 127.0.0.1; then
     contains 'master stopping' "$my_state" || because "the master hasn't confirmed its role yet"
   elif [ "$link" = up ]; then
     { [ "$my_state" = ready ] && ! is_writing_first_aof; } || because "the replica hasn't saved its master's data yet"
@@ -171,4 +171,4 @@ is_ready() {
     because "the node has no hash slots and hasn't synchronized with a master"
   fi
 }
-serves_slots() { query "${1-127.0.0.1}" cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }
+serves_slots() { query "$1" cluster nodes | awk '$3 ~ /myself,master/ && NF > 8 { found = 1 } END { exit !found }'; }

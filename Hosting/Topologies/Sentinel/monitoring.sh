@@ -1,8 +1,10 @@
 # Functions that both the sentinels and their servers use to read and configure a sentinel.
 quorum() { echo $(($(count "$sentinels") / 2 + 1)); }
 
-# A held sentinel never considers the master down. A muted sentinel can't change a server's role, and never reaches its quorum.
+# A held sentinel never considers the master down. A handover holds it only for a while, in case the master crashes. A muted sentinel can't
+# change a server's role, and never reaches its quorum.
 held_down_after=2000000000
+handover_down_after=$((down_after + 20000))
 muted_quorum=1000
 
 # sentinel_fields NAME...: reads a reply to SENTINEL MASTER, REPLICAS or SENTINELS, and prints these fields for each instance.

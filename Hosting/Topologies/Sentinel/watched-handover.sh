@@ -5,9 +5,10 @@
 max_sentinel_polls=40
 sentinel_poll_seconds=0.03
 
-# hand_over_to REPLICA: the sentinel may select another eligible replica.
+# hand_over_to REPLICA: the sentinel may select another eligible replica. The sentinels are held first, because pausing writes also blocks
+# their commands, which makes the master look down.
 hand_over_to() {
-  reports=$(ask_sentinels)
+  hold_sentinels "$handover_down_after"
   leader=$(sentinels_where 'master == self && view == "healthy"' | head -n 1)
   selected=$([ -z "$leader" ] || start_failover "$leader")
   if [ -n "$selected" ] && is_eligible "$selected"; then set -- "$selected" && await_next_poll "$leader" "$1"; else leader=; fi
@@ -55,11 +56,9 @@ await_next_poll() {
 # Keeps the sentinels from promoting a replica while this node is away, unless they already monitor its successor.
 leave_notice() {
   contains 'leaving assumed' "$my_kind" || [ "$role" = master ] || return 0
-  reports=$(ask_sentinels)
-  for host in $(sentinels_where 'master == self'); do
-    query_sentinel "$host" sentinel set "$service" down-after-milliseconds $held_down_after >/dev/null
-  done
+  hold_sentinels $held_down_after
   [ "$role" = master ] || return 0
+  pause_writes $exit_pause_milliseconds
   # shellcheck disable=SC2046 # Each word is an argument.
   copies=$(survey $(peers))
   close_other_replicas

@@ -26,7 +26,11 @@ describe_sentinel() {
     master) if [ "$5" = master ] || [ "$6" -lt $info_milliseconds ]; then view=healthy; else view=down; fi ;;
     *) view=down ;;
   esac
-  if [ "$7" = $held_down_after ]; then restriction=held; elif [ "$8" = $muted_quorum ]; then restriction=muted; else restriction=-; fi
+  case $7:$8 in
+    "$held_down_after":* | "$handover_down_after":*) restriction=held ;;
+    *:"$muted_quorum") restriction=muted ;;
+    *) restriction=- ;;
+  esac
   echo "$1 $(name_of "$2") $3 $view $restriction"
 }
 
@@ -71,7 +75,17 @@ allow_promotion() {
 # A replica of version 0.6 or earlier wouldn't open itself again, so the sentinels must be idle instead.
 close_other_replicas() {
   for replica in $(copies_where 'name != self && role == "slave" && state != "legacy"'); do close_to_sentinels "$replica" || return; done
+  [ -z "${missing-}" ] || hold_sentinels $held_down_after
   [ -z "$(copies_where 'state == "legacy"')" ] || ! is_failing_over
+}
+
+# hold_sentinels MILLISECONDS: keeps the sentinels that monitor this node from replacing it.
+hold_sentinels() {
+  reports=$(ask_sentinels)
+  (
+    for host in $(sentinels_where 'master == self'); do query_sentinel "$host" sentinel set "$service" down-after-milliseconds "$1" & done
+    wait
+  ) >/dev/null
 }
 
 # Succeeds if this node was the last master, and no sentinel has replaced it. It then doesn't have to hear from every replica.
@@ -85,9 +99,33 @@ must_yield_to() { reports=$(ask_sentinels) && is_majority "master == \"$1\"" && 
 
 # A sentinel that promoted this node announces it within a second, so give it the time to do that.
 announcement_delay=3
-begin_leading() {
+
+# Decides whether a node that finds itself promoted may claim an epoch. The sentinels may have given up on it and promoted another node.
+accept_promotion() {
   predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay))
-  [ -z "${1-}" ] || { reports=$(ask_sentinels) && predecessor=$(reported_master) announce_at=0; }
+  is_promotion_current && return
+  named=$(reported_master)
+  if must_yield_to "$named" && is_master "$named"; then
+    log "stepping down, because the sentinels monitor $named" && replicate_from "$named"
+  fi
+  wait_because "waiting for the sentinels to confirm that $node is the master"
+}
+is_promotion_current() {
+  reports=$(ask_sentinels)
+  [ "$(reported_master)" != "$node" ] || return 0
+  is_majority "view == \"none\" || master == \"$my_master\"" || return
+  copies=$(survey_members)
+  [ -z "$(copies_where "name != self && (role == \"master\" || epoch > $my_epoch && master != self)")" ]
+}
+record_unclaimed_role() { if is_promotion_current; then claim_epoch 0; else assume_master "$node"; fi; }
+
+# Tells the sentinels before this node promotes itself. If they kept naming an earlier master, that node could resume on their word.
+prepare_promotion() {
+  reports=$(ask_sentinels) announce_at=0
+  predecessor=$(reported_master)
+  [ -z "$(sentinels_where 'view != "none" && master != self')" ] || { announce "$node" && reports=$(ask_sentinels); }
+  [ -z "$(copies_where 'name != self && master == name')$missing" ] || is_majority 'view == "none" || master == self' ||
+    wait_because 'waiting for a majority of the sentinels to respond'
 }
 
 # Makes the sentinels monitor this master, and lifts the restrictions that an earlier master left on them.
@@ -99,7 +137,7 @@ confirm_leadership() {
     return 1
   done
   ! is_closed_to_sentinels 127.0.0.1 || open_to_sentinels
-  [ "$my_kind" != leaving ] || return 0
+  ! is_handing_over || return 0
   for host in $(sentinels_where 'master == self && view == "healthy" && restriction != "-"'); do release_sentinel "$host"; done
   [ -z "$(sentinels_where 'restriction != "-"')" ]
 }

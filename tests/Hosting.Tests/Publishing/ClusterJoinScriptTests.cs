@@ -30,6 +30,39 @@ public sealed class ClusterJoinScriptTests
             """));
 
     [Theory]
+    [InlineData("", "waiting for n3")]
+    [InlineData(": >$promotion_request", "0 99")]
+    public async Task Slots_are_not_reclaimed_while_a_possible_owner_is_unreachable(string action, string expected) =>
+        Assert.StartsWith(
+            expected,
+            await RunAsync($$"""
+                promotion_request=request
+                {{action}}
+                slots_assigned() { [ $1 = n3 ] || echo 16384; }
+                query() { [ $1 = n3 ] || echo '{{Named}} 0-99'; }
+                if can_join; then cat $lost_slots; else cat $waiting_file; fi
+                """),
+            StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("new", "cluster forget old")]
+    [InlineData("old", "")]
+    [InlineData("", "")]
+    public async Task An_ID_is_forgotten_only_if_its_node_reports_another_one(string reported, string expected) =>
+        Assert.Equal(expected, await RunAsync($$"""
+            query() {
+              case "$*" in
+                '127.0.0.1 cluster nodes')
+                  echo 'old 10.0.0.2:6379@16379,n2 slave,fail x 0 0 1 disconnected'
+                  echo 'new 10.0.0.3:6379@16379,n2 slave,nofailover x 0 0 1 connected' ;;
+                'n2 cluster nodes') [ -z '{{reported}}' ] || echo '{{reported}} 10.0.0.3:6379@16379,n2 myself,slave x 0 0 1 connected' ;;
+                *) shift; echo "$*" >&3 ;;
+              esac
+            }
+            forget_old_ids 3>&1
+            """));
+
+    [Theory]
     [InlineData(0, "master", "100-200", "wait")]
     [InlineData(5, "master", "100-200", "0 99")]
     [InlineData(5, "master", "50-200", "0 49")]
@@ -105,13 +138,13 @@ public sealed class ClusterJoinScriptTests
 
     private static async Task<string> RunAsync(string commands)
     {
-        string[] files = ["node.sh", "cluster.sh", "cluster-plan.sh", "cluster-layout.sh"];
+        string[] files = ["node.sh", "records.sh", "cluster.sh", "cluster-failover.sh", "cluster-plan.sh", "cluster-layout.sh"];
         var script = $"""
             NODE=n1 nodes='n1 n2 n3'
             {string.Concat(files.Select(NodeScript.Read))}
             directory=$(mktemp -d) && cd "$directory" || exit
             trap 'rm -r "$directory"' EXIT
-            lost_slots=lost-slots assignment_file=assignment
+            lost_slots=lost-slots assignment_file=assignment waiting_file=waiting
             {commands}
             """;
         return (await Tool.RunAsync("sh", ["-c", script])).Trim();

@@ -56,11 +56,11 @@ await() {
   took=$(($(milliseconds) - began))
 }
 
-# Waits until a sentinel marks the master as down. By then it has tried to resolve every server and has saved the results.
+# Waits until a sentinel has lost its connection to the master. By then it has tried to resolve every server and has saved the results.
 await_given_up() {
   local deadline=$((SECONDS + patience))
-  until ask "$1" -p 26379 sentinel masters | grep -q s_down; do
-    [ $SECONDS -lt $deadline ] || end "$1 did not mark the stopped master as down within $patience s"
+  until ask "$1" -p 26379 sentinel masters | grep -q disconnected; do
+    [ $SECONDS -lt $deadline ] || end "$1 did not notice the stopped master within $patience s"
     sleep 0.1
   done
 }
