@@ -87,7 +87,7 @@ internal static class NodeApps
               ]
             }]
 
-            // Update one node at a time, so that a master or leader can fail over to a running node.
+            // Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
             @batchSize(1)
             resource {{name}}_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in {{name}}_nodes: {
               name: node
@@ -128,6 +128,9 @@ internal static class NodeApps
                         {{SecretsDigest.WriteVariable($"{name}_secrets", parameters)}}
             {{telemetryLine}}{{variableLines}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
+                      // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
+                      // traffic from its peers, and so can't catch up, until then.
+                      probes: [{ type: 'Readiness', tcpSocket: { port: {{ports.Port}} }, periodSeconds: 5, failureThreshold: 48 }]
                       volumeMounts: [
                         { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
                         { volumeName: 'topology', mountPath: '{{NodeGroup.ScriptDirectory}}' }

@@ -82,7 +82,7 @@ maintain() {
     if maintain_once; then retries=0; else retries=$((retries + 1)); fi
     exchange_passwords
     if [ $retries = 0 ]; then idle $idle_interval; elif [ $retries -le $max_quick_retries ]; then sleep 0.2; else idle 1; fi
-    is_last_revision || kill -TERM $$
+    ! should_give_way || kill -TERM $$
   done
   kill -USR1 $$
 }

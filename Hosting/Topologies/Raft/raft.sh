@@ -77,3 +77,24 @@ is_active_voter() {
 }
 
 transfer_role() { [ "$(info 127.0.0.1 | field raft_role)" != leader ] || with_timeout 10 query_self raft.transfer_leader >/dev/null; }
+
+# A peer is ready once it has applied every entry that was committed before the check.
+is_peer_ready() {
+  committed=$(for member in $nodes; do info "$member"; done | field raft_commit_index | sort -n | tail -n 1)
+  peer_info=$(info "$1")
+  has_new_password "$peer_info" || { is_active_voter "$peer_info" >/dev/null && has_applied "$peer_info" "${committed:-0}"; }
+}
+has_applied() { [ "$(echo "$1" | field raft_is_repairing)" != yes ] && [ "$(echo "$1" | field raft_last_applied_index)" -ge "$2" ]; }
+
+# A peer that rejects this node's password has been updated, and its server is running. Waiting for more would block a password change.
+has_new_password() { [ "${1%% *}" = NOAUTH ]; }
+
+# A Raft group replicates its users, so a node announces its stop with a local setting that has no effect on the group.
+stopping_priority=2147483647
+announce_stop() { [ "$(query "$1" config set replica-priority $stopping_priority)" = OK ]; }
+withdraw_stop() { ! has_line "$(priority_of "$1")" $stopping_priority || query "$1" config set replica-priority 100 >/dev/null; }
+is_peer_staying() {
+  priority=$(priority_of "$1")
+  has_new_password "$priority" || { has_line "$priority" replica-priority && ! has_line "$priority" $stopping_priority; }
+}
+priority_of() { query "$1" config get replica-priority; }

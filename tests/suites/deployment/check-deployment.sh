@@ -3,8 +3,8 @@
 # address changes, the loss of a volume and resizing. Machines are simulated with network namespaces, so the script requires root and
 # redis-server but no container engine.
 #   tests/suites/deployment/check-deployment.sh [--tls] [TOPOLOGY...]      the default is all topologies
-# To run only some of the checks, list them in CHECKS. The default is 'recovery failover resize replicas'. The last one changes the
-# number of replicas per shard of a cluster.
+# To run only some of the checks, list them in CHECKS. The default is 'recovery failover revisions resize replicas'. The last one changes
+# the number of replicas per shard of a cluster.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
@@ -46,6 +46,8 @@ for topology in "${topologies[@]}"; do
   if [[ $name = master-replica && ${CHECKS-failover} = *failover* ]]; then
     for size in 3 2; do in_a_world interrupted-failover.sh "$work/$topology-failover" $size; done
   fi
+  # Revisions are specific to Azure, where publishing a Redis Cluster isn't supported.
+  [[ $name = cluster || ${CHECKS-revisions} != *revisions* ]] || in_a_world revisions.sh "$work/$topology-revisions" "$name"
   [[ ${CHECKS-resize} != *resize* ]] || in_a_world resize.sh "$work/$topology-resize" "$name" shards
   [[ $name != cluster || ${CHECKS-replicas} != *replicas* ]] || in_a_world resize.sh "$work/replicas-per-shard" "$name" replicas
 done

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs one published topology through a series of events: first start, master crash, rolling restart, password change, address change, loss
-# of the master's volume, and replacement of a node by a new revision. After each event, the topology must recover without losing an
-# acknowledged write. check-deployment.sh runs this script in separate namespaces.
+# Runs one published topology through a series of events: first start, master crash, rolling restart, password change, address change, and
+# loss of the master's volume. After each event, the topology must recover without losing an acknowledged write. check-deployment.sh runs
+# this script in separate namespaces.
 #   trial.sh PUBLISHED_DIRECTORY RAFTNODE_DIRECTORY STATE_DIRECTORY TOPOLOGY
 set -uo pipefail
 here=$(dirname "$0")
@@ -107,26 +107,3 @@ lose_volume "$lost"
 start "$lost"
 await 'master volume lost' "${machines[@]}"
 check_writes 'master volume lost'
-
-# The remaining scenario is specific to Azure, where publishing a Redis Cluster isn't supported.
-[ "$topology" != cluster ] || exit 0
-
-# Azure Container Apps starts a node's new revision on the same volume as the old revision, and restarts the old revision when it exits.
-replaced=${servers[0]}
-end_machine "$replaced" TERM
-start_machine "$replaced" "${script_of[$replaced]}" "$replaced" first
-await 'first revision' "$replaced"
-make_machine successor 99
-share_volume successor "$replaced"
-script_of[successor]=${script_of[$replaced]}
-begin_writing 3000000
-start_machine successor "${script_of[successor]}" "$replaced" second
-began=$(milliseconds)
-await_end "$replaced"
-start_machine "$replaced" "${script_of[$replaced]}" former first
-await 'replaced by a new revision' successor "${servers[@]:1}"
-took=$(($(milliseconds) - began))
-end_writing
-[ -z "$(ask "$(address_of "$replaced")" ping)" ] || end "two servers are using the data directory of $replaced"
-servers=("${servers[@]:1}" "$(address_of successor)")
-check_writes 'replaced by a new revision'
