@@ -101,7 +101,16 @@ internal static class AzureManifest
     private static Task WriteManagedAsync(
         RedisTopologyResource topology, ManagedRedis managed, bool hasVault, ManifestPublishingContext context)
     {
-        List<KeyValuePair<string, string>> parameters = [new("topology", topology.Name), new("clusteringPolicy", managed.ClusteringPolicy)];
+        var (sku, location) = (ManagedRedisParameters.CreateSku(topology), ManagedRedisParameters.CreateLocation(topology));
+        context.TryAddDependentResources(sku);
+        context.TryAddDependentResources(location);
+        List<KeyValuePair<string, string>> parameters =
+        [
+            new("topology", topology.Name),
+            new("clusteringPolicy", managed.ClusteringPolicy),
+            new("sku", sku.ValueExpression),
+            new("redisLocation", location.ValueExpression),
+        ];
         if (hasVault)
         {
             parameters.Add(new("keyVaultName", string.Empty));

@@ -13,9 +13,12 @@ param keyVaultName string = ''
 @description('The SKU. The default is the smallest size. See the Azure Managed Redis documentation for other sizes.')
 param sku string = 'Balanced_B0'
 
+@description('The region of the instance. Empty for the region of the other resources. The region cannot be changed after deployment.')
+param redisLocation string = ''
+
 resource redis 'Microsoft.Cache/redisEnterprise@2025-07-01' = {
   name: take('${topology}-${uniqueString(resourceGroup().id)}', 60)
-  location: location
+  location: empty(redisLocation) ? location : redisLocation
   sku: {
     name: sku
   }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using RedisTopologies.Hosting.Publishing.Azure;
 using YamlDotNet.RepresentationModel;
 
 namespace Hosting.Tests.Publishing;
@@ -105,6 +106,18 @@ public sealed class AzdManifestTests : IDisposable
 
         Assert.Equal("parameter.v0", (string?)_project.Entries["cache-image"]!["type"]);
         Assert.Equal("{cache-image.value}", (string?)_project.Entries["cache"]!["params"]!["cache_image_value"]);
+    }
+
+    /// <summary>azd generates invalid Bicep for a parameter that has a default value and a hyphen in its name.</summary>
+    [Fact]
+    public async Task The_parameters_of_a_managed_instance_have_names_that_are_bicep_identifiers()
+    {
+        await _project.PublishAsync(builder => builder.AddRedisSentinel("My-Cache"));
+
+        var names = _project.Entries.Where(entry => entry.Value!["inputs"]?["value"]?["default"]?["value"] is not null)
+            .Select(entry => entry.Key).ToArray();
+        Assert.Equal(["mycacheRedisSku", "mycacheRedisLocation"], names);
+        Assert.Equal(["AZURE_MYCACHE_REDIS_SKU", "AZURE_MYCACHE_REDIS_LOCATION"], names.Select(AzdParameters.GetVariableName));
     }
 
     [Fact]

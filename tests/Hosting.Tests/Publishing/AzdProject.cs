@@ -20,7 +20,7 @@ internal sealed partial class AzdProject : IDisposable
     /// <summary>Gets the resources in the manifest, keyed by name.</summary>
     public JsonObject Entries { get; private set; } = [];
 
-    /// <summary>Gets the values of azd parameters. A parameter that isn't listed defaults to <c>value-of-NAME</c>.</summary>
+    /// <summary>Gets the values of azd parameters. A parameter that isn't listed has its default, or <c>value-of-NAME</c>.</summary>
     public Dictionary<string, string> Parameters { get; } = new(StringComparer.Ordinal);
 
     public string AppHostDirectory => _appHost.Path;
@@ -132,7 +132,8 @@ internal sealed partial class AzdProject : IDisposable
         var entry = Entries[name] ?? throw new InvalidOperationException($"The manifest has no resource for {match.Value}.");
         return ((string?)entry["type"], match.Groups["kind"].Value) switch
         {
-            ("parameter.v0", "value") => Parameters.GetValueOrDefault(name, $"value-of-{name}"),
+            ("parameter.v0", "value") => Parameters.GetValueOrDefault(name)
+                ?? (string?)entry["inputs"]?["value"]?["default"]?["value"] ?? $"value-of-{name}",
             ("annotated.string", "value") => Resolve((string)entry["value"]!, service),
             (_, "connectionString") => Resolve((string)entry["connectionString"]!, service),
             ("azure.bicep.v0", "outputs") => $"${{{BicepText.ToIdentifier(name)}.outputs.{member}}}",

@@ -34,6 +34,7 @@ public sealed class AzureResourceTests : IDisposable
         Assert.EndsWith(Identity, (string?)node["configuration"]!["registries"]![0]!["identity"], StringComparison.Ordinal);
         Assert.Equal("None", (string?)node["configuration"]!["identitySettings"]![0]!["lifecycle"]);
         Assert.Equal("raft-2", GetVariable(node, "OTEL_SERVICE_NAME"));
+        Assert.Equal(6379, (int?)node["template"]!["containers"]![0]!["probes"]![0]!["tcpSocket"]!["port"]);
     }
 
     [Fact]
@@ -51,6 +52,32 @@ public sealed class AzureResourceTests : IDisposable
 
         AssertStableNames(resources);
         Assert.Equal("registry.example/raftnode:1.0", (string?)GetApp(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Parameters_change_the_size_and_region_of_one_managed_instance_without_a_prompt()
+    {
+        await _project.PublishAsync(builder =>
+        {
+            builder.AddRedisCluster("moved");
+            builder.AddRedisSentinel("unchanged");
+            builder.AddRedisRaft("raft");
+        });
+        _project.Parameters["movedRedisSku"] = "Balanced_B1";
+        _project.Parameters["movedRedisLocation"] = "eastus2";
+
+        var resources = await _project.EvaluateAsync();
+
+        (string? Sku, string? Location) Describe(string name)
+        {
+            var instance = resources[$"Microsoft.Cache/redisEnterprise/{name}-{Token}"];
+            return ((string?)instance["sku"]!["name"], (string?)instance["location"]);
+        }
+
+        Assert.Empty(_project.Prompts);
+        Assert.Equal(("Balanced_B1", "eastus2"), Describe("moved"));
+        Assert.Equal(("Balanced_B0", "westus"), Describe("unchanged"));
     }
 
     /// <summary>Azure Container Apps creates a new revision when an app's template changes, so this test compares the templates.</summary>
