@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "29aa97a2"
+      redis-topologies.script: ac4f2afb
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: a3532f77
+      redis-topologies.script: "9d7a79d3"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: e41a2676
+      redis-topologies.script: "55c70bd8"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: cd16173d
+      redis-topologies.script: "088b6a52"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "69e66072"
+      redis-topologies.script: "89f53d4f"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -237,7 +237,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "002ca1a5"
+      redis-topologies.script: fd470759
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:

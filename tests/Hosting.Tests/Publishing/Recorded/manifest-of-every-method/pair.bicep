@@ -23,7 +23,7 @@ resource files 'Microsoft.Storage/storageAccounts/fileServices@2024-01-01' exist
 var pair_nodes = ['pair-1', 'pair-2']
 var pair_script = '''
 #!/bin/sh
-# Starts a node of pair, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
+# Starts a node of pair, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|promote].
 # shellcheck disable=SC2034,SC2317,SC2329
 # If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
@@ -39,6 +39,7 @@ arguments=''
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 
 # <source node.sh>
@@ -70,6 +71,8 @@ replicaof $(initial_master) 6379
 maxmemory 100mb
 END
 }
+
+# <source records.sh>
 
 # <source replication.sh>
 
@@ -106,7 +109,7 @@ resource pair_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' =
   ]
 }]
 
-// Update one node at a time, so that a master or leader can fail over to a running node.
+// Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
 @batchSize(1)
 resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in pair_nodes: {
   name: node
@@ -148,6 +151,9 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
           ]
           resources: { cpu: json('0.5'), memory: '1Gi' }
+          // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
+          // traffic from its peers, and so can't catch up, until then.
+          probes: [{ type: 'Readiness', tcpSocket: { port: 6379 }, periodSeconds: 5, failureThreshold: 48 }]
           volumeMounts: [
             { volumeName: 'data', mountPath: '/data' }
             { volumeName: 'topology', mountPath: '/topology' }

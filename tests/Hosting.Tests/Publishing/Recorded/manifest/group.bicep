@@ -41,6 +41,7 @@ arguments=''
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 
 # <source node.sh>
@@ -110,7 +111,7 @@ resource group_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' 
   ]
 }]
 
-// Update one node at a time, so that a master or leader can fail over to a running node.
+// Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
 @batchSize(1)
 resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in group_nodes: {
   name: node
@@ -155,6 +156,9 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
             { name: 'PEER_SECRET', secretRef: 'peer-secret' }
           ]
           resources: { cpu: json('0.5'), memory: '1Gi' }
+          // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
+          // traffic from its peers, and so can't catch up, until then.
+          probes: [{ type: 'Readiness', tcpSocket: { port: 6379 }, periodSeconds: 5, failureThreshold: 48 }]
           volumeMounts: [
             { volumeName: 'data', mountPath: '/data' }
             { volumeName: 'topology', mountPath: '/topology' }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts a node of cluster, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|resized].
+# Starts a node of cluster, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|promote|resized].
 # shellcheck disable=SC2034,SC2317,SC2329
 # If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
@@ -12,6 +12,7 @@ arguments=''
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 
 # <source node.sh>
@@ -51,7 +52,11 @@ cluster-allow-replica-migration no
 END
 }
 
+# <source records.sh>
+
 # <source cluster.sh>
+
+# <source cluster-failover.sh>
 
 # <source cluster-plan.sh>
 

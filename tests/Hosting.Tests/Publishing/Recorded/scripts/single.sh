@@ -15,6 +15,7 @@ arguments=''
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 
 # <source node.sh>

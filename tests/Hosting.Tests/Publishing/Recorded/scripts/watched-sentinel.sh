@@ -12,9 +12,11 @@ arguments='--sentinel'
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 service='mymaster'
-monitor_settings='down-after-milliseconds 5000 failover-timeout 30000'
+down_after='5000'
+failover_timeout='30000'
 
 # <source node.sh>
 
@@ -41,6 +43,8 @@ sentinel resolve-hostnames yes
 sentinel announce-hostnames yes
 END
 }
+
+# <source monitoring.sh>
 
 # <source sentinel.sh>
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts a node of watched, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|resized].
+# Starts a node of watched, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|promote|resized].
 # shellcheck disable=SC2034,SC2317,SC2329
 # If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
 line_end=
@@ -12,9 +12,11 @@ arguments=''
 server_port='6379'
 idle_port='6379'
 sentinel_port='26379'
+availability_seconds=''
 user_passwords=''
 service='mymaster'
-monitor_settings='down-after-milliseconds 5000 failover-timeout 30000'
+down_after='5000'
+failover_timeout='30000'
 
 # <source node.sh>
 
@@ -45,9 +47,15 @@ replicaof $(initial_master) 6379
 END
 }
 
+# <source records.sh>
+
 # <source replication.sh>
 
+# <source monitoring.sh>
+
 # <source watched.sh>
+
+# <source watched-handover.sh>
 
 # <source shape.sh>
 
