@@ -190,7 +190,10 @@ can_promote() { :; }
 is_ready() {
   read_status 127.0.0.1 || { replies_to_ping PONG && because "the server didn't report its role"; } || return
   load_record
-  [ "$role:$my_state" != slave:ready ] || [ "$link" = up ] || [ ! -e $master_down_marker ] || return 0
+  if [ "$role:$my_state:$link" = slave:ready:down ] && [ -e $master_down_marker ]; then
+    explain_wait
+    return 0
+  fi
   explain_wait || return
   case $role:$link in
     master:*) [ "$my_state" = master ] || [ "$my_state" = stopping ] || because "the master hasn't recorded its role yet" ;;
@@ -198,6 +201,15 @@ is_ready() {
     *) because "the replica hasn't synchronized with a master (master: $upstream, link: $link)" ;;
   esac
 }
+
+is_peer_ready() (
+  read_status "$1" || exit
+  case $role:$link:$(describe_copy "$1" | cut -d ' ' -f 3) in
+    master:-:master | master:-:legacy | slave:up:ready) ;;
+    slave:up:legacy) [ "$rewrite" = no ] ;;
+    *) exit 1 ;;
+  esac
+)
 
 # replicas_of MASTER [STATE]: prints the hosts that the master's replicas announce.
 replicas_of() { query "$1" info replication | sed -n "s/^slave[0-9]*:ip=\([^,]*\),.*state=${2-}.*/\1/p"; }
