@@ -36,10 +36,11 @@ public sealed partial class StyleTests
     public void Tests_wait_for_conditions_and_never_sleep()
     {
         // Real delays are allowed only in Eventually, which polls a condition until a timeout, in Link, which simulates a slow network,
-        // and in the programs with which RealDelayTests checks the explorer.
+        // in the programs with which RealDelayTests checks the explorer, and in Wait, which times the faults of the operations suite.
         var violations = Repository.CSharp("tests/")
             .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
                 && file is not ("tests/Resilience.Tests/Connections/Link.cs" or "tests/Explorer.Tests/RealDelayTests.cs")
+                && file is not "tests/suites/operations/Support/Wait.cs"
                 && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
             .Where(file => Sleep().IsMatch(Repository.Read(file)));
 

@@ -1,0 +1,168 @@
+using Operations.Deployments;
+using Operations.Deployments.Local;
+using Operations.Deployments.Published;
+using static Operations.Cases.Conditions;
+
+namespace Operations.Cases;
+
+/// <summary>Something that an operator or a platform does to a topology. It ends with all nodes started.</summary>
+/// <param name="Name">The name of the operation.</param>
+/// <param name="RunAsync">Runs the operation, given the scene and the product under test.</param>
+/// <param name="Conditions">The conditions that affect the operation, in addition to none.</param>
+internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsync, params string[] Conditions)
+{
+    public const string Upgrade = "upgrade";
+
+    /// <summary>The time between two stops, during which the remaining nodes accept more writes.</summary>
+    private static readonly TimeSpan StopInterval = TimeSpan.FromSeconds(1);
+
+    public static IReadOnlyList<Operation> All { get; } =
+    [
+        new("restart-primary", (scene, _) => RestartAsync(scene, scene.Primary), Lag, SlowLoad) { KeepsACopy = true },
+        new("restart-replica", (scene, _) => RestartAsync(scene, scene.Shuffle(scene.Replicas).Take(1).ToArray())) { KeepsACopy = true },
+        new("restart-sentinel", (scene, _) => RestartAsync(scene, scene.Shuffle(scene.Deployment.Sentinels)[0]))
+        {
+            AppliesTo = world => world.HasSentinels,
+        },
+        new("stop-primary", (scene, _) => StopPrimaryAsync(scene), Lag) { KeepsACopy = true },
+        new("crash-primary", (scene, _) => Faults.KillAsync(scene, scene.Primary, () => Task.CompletedTask), Lag) { KeepsACopy = true },
+        new("fail-over", (scene, _) => FailOverAsync(scene), Lag) { AppliesTo = world => world.IsLocal, KeepsACopy = true },
+        new("rolling-update", (scene, _) => UpdateAsync(scene, scene.Nodes), SlowRewrite),
+        new("update-replicas-first", (scene, _) => UpdateAsync(scene, [.. scene.Replicas, scene.Primary]), SlowRewrite),
+        new(Upgrade, UpgradeAsync) { AppliesTo = world => !world.IsLocal, GetInitialSize = size => size },
+        new("down-up", (scene, _) => DownUpAsync(scene), Lag, SlowLoad),
+        new("down-up-late-primary", (scene, _) => DownUpWithLatePrimaryAsync(scene)),
+        new("down-up-late-replicas", (scene, _) => DownUpWithLateReplicasAsync(scene)),
+        new("restart-apphost", (scene, _) => RestartAsync(scene, Step.AppHost), Lag) { AppliesTo = world => world.IsLocal },
+        new("erase-primary", (scene, _) => EraseAsync(scene, scene.Primary, [scene.Primary])) { AppliesTo = world => !world.IsLocal },
+        new("down-up-erased-primary", (scene, _) => EraseAsync(scene, scene.Primary, scene.Nodes)) { AppliesTo = world => !world.IsLocal },
+        Resize("add-replica", size => size, size => size with { Replicas = size.Replicas + 1 }),
+        Resize("remove-replica", size => size with { Replicas = size.Replicas + 1 }, size => size),
+        Resize("add-shard", size => size, size => size with { Shards = 4 }) with { AppliesTo = world => world.IsCluster },
+        Resize("remove-shard", size => size with { Shards = 4 }, size => size) with { AppliesTo = world => world.IsCluster },
+        new("add-replicas-and-update", (scene, _) => AddReplicasAndUpdateAsync(scene), SlowLoad)
+        {
+            AppliesTo = world => world is { IsLocal: false, IsCluster: false, IsRaft: false },
+            GetInitialSize = _ => new(Replicas: 1),
+        },
+    ];
+
+    public Func<World, bool> AppliesTo { get; init; } = _ => true;
+
+    /// <summary>Gets a value indicating whether a running node has the data at all times, which a topology without an AOF needs.</summary>
+    public bool KeepsACopy { get; init; }
+
+    /// <summary>Gets the function that maps the default size to the size that the operation starts from, or null for any size.</summary>
+    public Func<Size, Size>? GetInitialSize { get; init; }
+
+    /// <summary>Returns the operation with the given name.</summary>
+    /// <exception cref="FormatException">There's no such operation.</exception>
+    public static Operation Find(string name) =>
+        All.FirstOrDefault(operation => operation.Name == name) ?? throw new FormatException($"'{name}' isn't an operation.");
+
+    private static Operation Resize(string name, Func<Size, Size> from, Func<Size, Size> to) =>
+        new(name, (scene, _) => scene.Deployment.ResizeAsync(to(scene.Deployment.World.DefaultSize))) { GetInitialSize = from };
+
+    /// <summary>Stops nodes at the same time, and removes their containers if they have any.</summary>
+    private static Task DownAsync(Scene scene, params string[] nodes) =>
+        scene.Deployment is PublishedDeployment published ? published.DownAsync(nodes) : scene.Deployment.StopAsync(nodes);
+
+    private static Task UpAsync(Scene scene, params IEnumerable<string> nodes) =>
+        Task.WhenAll(scene.Shuffle(nodes).Select(scene.Deployment.StartAsync));
+
+    private static async Task RestartAsync(Scene scene, params string[] nodes)
+    {
+        await scene.Deployment.StopAsync(nodes);
+        await UpAsync(scene, nodes);
+    }
+
+    private static async Task StopPrimaryAsync(Scene scene)
+    {
+        await DownAsync(scene, scene.Primary);
+        await scene.AllowFailoverAsync();
+        await UpAsync(scene, scene.Primary);
+    }
+
+    private static Task FailOverAsync(Scene scene) => scene.Deployment.World.IsCluster && scene.Replicas is [var replica, ..]
+        ? ((LocalDeployment)scene.Deployment).ChangeAsync("fail-over-to-this", replica)
+        : ((LocalDeployment)scene.Deployment).ChangeAsync("fail-over");
+
+    /// <summary>Recreates one node at a time, and waits for its health check.</summary>
+    private static async Task UpdateAsync(Scene scene, string[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            await DownAsync(scene, node);
+            await UpAsync(scene, node);
+            await Wait.UntilNoErrorAsync(() => scene.Deployment.CheckHealthAsync(node), Deployment.RecoveryTimeout);
+        }
+    }
+
+    private static async Task UpgradeAsync(Scene scene, Product product)
+    {
+        await ((PublishedDeployment)scene.Deployment).PublishAsync(product, scene.Deployment.Size!);
+        await UpdateAsync(scene, scene.Nodes);
+    }
+
+    private static async Task DownUpAsync(Scene scene)
+    {
+        await DownAsync(scene, scene.Nodes);
+        await UpAsync(scene, scene.Nodes);
+    }
+
+    /// <summary>The replicas stop first, and start long before the primary. In the meantime, another node takes its address.</summary>
+    private static async Task DownUpWithLatePrimaryAsync(Scene scene)
+    {
+        await DownInOrderAsync(scene, scene.Replicas, [scene.Primary]);
+        var others = scene.Shuffle(scene.Nodes.Except([scene.Primary]));
+        var usurper = others.Except(scene.Replicas).FirstOrDefault(others[0]);
+        (scene.Deployment as PublishedDeployment)?.ReuseAddress(usurper, scene.Primary);
+        await UpAsync(scene, others.Except([usurper]));
+        await Wait.ForAsync(Scene.Lateness / 2);
+        await UpAsync(scene, usurper);
+        await Wait.ForAsync(Scene.Lateness);
+        await UpAsync(scene, scene.Primary);
+    }
+
+    /// <summary>The primary stops first, and starts long before the replica that replaced it.</summary>
+    private static async Task DownUpWithLateReplicasAsync(Scene scene)
+    {
+        await DownInOrderAsync(scene, [scene.Primary], scene.Replicas);
+        await UpAsync(scene, scene.Nodes.Except(scene.Replicas));
+        await Wait.ForAsync(Scene.Lateness);
+        await UpAsync(scene, scene.Replicas);
+    }
+
+    private static async Task DownInOrderAsync(Scene scene, string[] first, string[] second)
+    {
+        await DownAsync(scene, first);
+        await Wait.ForAsync(StopInterval);
+        await DownAsync(scene, second);
+        await DownAsync(scene, scene.Nodes);
+    }
+
+    /// <summary>Replaces a node's disk while the given nodes are down. Its replicas have every write.</summary>
+    private static async Task EraseAsync(Scene scene, string erased, string[] stopped)
+    {
+        await scene.Testbed.ReplicateAllAsync();
+        if (stopped.Length == 1)
+        {
+            await Faults.KillAsync(scene, erased, () => PublishedDeployment.EraseAsync(erased));
+        }
+        else
+        {
+            await DownAsync(scene, stopped);
+            await PublishedDeployment.EraseAsync(erased);
+            await UpAsync(scene, stopped);
+        }
+
+        Array.ForEach(scene.Testbed.Writers, writer => writer.Start());
+    }
+
+    /// <summary>One <c>docker compose up</c> adds two replicas and recreates all containers, as a new image tag would.</summary>
+    private static async Task AddReplicasAndUpdateAsync(Scene scene)
+    {
+        await DownAsync(scene, scene.Nodes);
+        await scene.Deployment.ResizeAsync(new(Replicas: 3));
+    }
+}

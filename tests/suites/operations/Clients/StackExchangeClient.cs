@@ -1,0 +1,78 @@
+using System.Net;
+using Operations.Deployments;
+using StackExchange.Redis;
+using StackExchange.Redis.Profiling;
+
+namespace Operations.Clients;
+
+/// <summary>Writes through StackExchange.Redis, which finds the primary by itself.</summary>
+internal sealed class StackExchangeClient(Deployment deployment) : IClient
+{
+    /// <summary>The time without a successful write after which the multiplexer is replaced, so that it takes part in every test.</summary>
+    private static readonly TimeSpan ReconnectAfter = TimeSpan.FromSeconds(8);
+
+    // Profiling is the only way to learn which server ran a command.
+    private readonly AsyncLocal<ProfilingSession?> _session = new();
+    private ConnectionMultiplexer? _multiplexer;
+    private TimeSpan? _failingSince;
+
+    public async Task<Outcome> WriteAsync(string key, string? value)
+    {
+        var wasSent = false;
+        try
+        {
+            if (_multiplexer is null || Wait.Now - _failingSince > ReconnectAfter)
+            {
+                Dispose();
+                _multiplexer = await ConnectAsync();
+            }
+
+            var session = _session.Value = new();
+            var database = _multiplexer.GetDatabase();
+            wasSent = true;
+            var write = value is null ? database.KeyDeleteAsync(key) : database.StringSetAsync(key, value);
+            var isApplied = await write.WaitAsync(2 * IClient.Timeout);
+            _failingSince = null;
+            return new(isApplied, session.FinishProfiling().LastOrDefault()?.EndPoint switch
+            {
+                IPEndPoint address => deployment.FindNode($"{address.Address}", address.Port),
+                DnsEndPoint address => deployment.FindNode(address.Host, address.Port),
+                _ => null,
+            });
+        }
+        catch (Exception error) when (error is RedisException or RedisCommandException or TimeoutException or OperationCanceledException)
+        {
+            _failingSince ??= Wait.Now;
+            return new(wasSent ? null : false);
+        }
+    }
+
+    public void Dispose()
+    {
+        _multiplexer?.Dispose();
+        (_multiplexer, _failingSince) = (null, null);
+    }
+
+    private async Task<ConnectionMultiplexer> ConnectAsync()
+    {
+        var world = deployment.World;
+        var options = new ConfigurationOptions
+        {
+            Password = Connection.Password,
+            ServiceName = world.HasSentinels ? Inspection.SentinelService : null,
+            AbortOnConnectFail = false,
+            ConnectRetry = 1,
+            ConnectTimeout = 1000,
+            AsyncTimeout = (int)IClient.Timeout.TotalMilliseconds,
+            ReconnectRetryPolicy = new LinearRetry(500),
+        };
+        foreach (var node in world.HasSentinels ? deployment.Sentinels : deployment.Servers)
+        {
+            options.EndPoints.Add(world.IsLocal ? $"{deployment.GetAddress(node)}" : $"{node}:{(world.HasSentinels ? 26379 : 6379)}");
+        }
+
+        var multiplexer = await ConnectionMultiplexer.ConnectAsync(options);
+        multiplexer.RegisterProfiler(() => _session.Value);
+        return multiplexer;
+    }
+}
