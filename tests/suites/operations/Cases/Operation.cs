@@ -113,9 +113,10 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
     /// <summary>The replicas stop first, and start long before the primary. In the meantime, another node takes its address.</summary>
     private static async Task DownUpWithLatePrimaryAsync(Scene scene)
     {
-        await DownInOrderAsync(scene, scene.Replicas, [scene.Primary]);
+        var primaries = await scene.Deployment.FindPrimariesAsync();
+        await DownInOrderAsync(scene, [.. scene.Deployment.Servers.Except(primaries)], primaries);
         var others = scene.Shuffle(scene.Nodes.Except([scene.Primary]));
-        var usurper = others.Except(scene.Replicas).FirstOrDefault(others[0]);
+        var usurper = others.Intersect(primaries).Concat(others.Except(scene.Replicas)).FirstOrDefault(others[0]);
         (scene.Deployment as PublishedDeployment)?.ReuseAddress(usurper, scene.Primary);
         await UpAsync(scene, others.Except([usurper]));
         await Wait.ForAsync(Scene.Lateness / 2);
