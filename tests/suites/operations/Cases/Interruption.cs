@@ -22,7 +22,7 @@ internal sealed class Interruption(Scene scene, Move move)
     private int _position;
     private Task<Task>? _fault;
 
-    /// <summary>Gets a value indicating whether the step was reached, and its participant existed.</summary>
+    /// <summary>Gets a value indicating whether the step was reached, and its participant was running.</summary>
     public bool HasHappened => _fault is not null;
 
     /// <summary>Gets the faults that can happen at any step, for random sequences.</summary>
@@ -50,7 +50,7 @@ internal sealed class Interruption(Scene scene, Move move)
         {
             _successor = step.Name == Step.Promotion ? step.Caller : _successor;
             _leader = step.Name == "selected-replica" ? step.Caller : step.Name == "sentinel-failover" ? step.Target : _leader;
-            var kind = $"{scene.GetRole(step.Caller)}:{(step.Target is null ? "log" : scene.GetRole(step.Target))}:{step.Name}";
+            var kind = $"{scene.GetRole(step.Caller)}:{(step.Target is null ? "event" : scene.GetRole(step.Target))}:{step.Name}";
             var occurrence = _occurrences[kind] = _occurrences.GetValueOrDefault(kind) + 1;
             var name = $"{kind}:{occurrence}";
             _position++;
@@ -76,7 +76,8 @@ internal sealed class Interruption(Scene scene, Move move)
     private string? FindVictim(Step step) =>
         move.Fault!.Split('-') is [_, var role] ? GetParticipants(step).GetValueOrDefault(role) : step.Target;
 
-    private Dictionary<string, string?> GetParticipants(Step step) => new()
+    /// <summary>Returns the participants that are running, by their roles.</summary>
+    private Dictionary<string, string?> GetParticipants(Step step) => new Dictionary<string, string?>
     {
         ["caller"] = step.Caller,
         ["target"] = step.Target,
@@ -84,12 +85,12 @@ internal sealed class Interruption(Scene scene, Move move)
         ["successor"] = _successor ?? scene.Replicas.FirstOrDefault(),
         ["leader"] = _leader,
         [Step.AppHost] = scene.Deployment.World.IsLocal ? Step.AppHost : null,
-    };
+    }.Where(pair => pair.Value is not null && scene.Deployment.IsRunning(pair.Value)).ToDictionary();
 
     private IEnumerable<string> ListFaults(Step step) =>
     [
         .. step.Target is null ? Array.Empty<string>() : [Faults.Drop],
-        .. from participant in GetParticipants(step).Where(pair => pair.Value is not null).DistinctBy(pair => pair.Value)
+        .. from participant in GetParticipants(step).DistinctBy(pair => pair.Value)
            from action in participant.Value == scene.Primary ? [.. Actions, Faults.Strand] : Actions
            select $"{action}-{participant.Key}",
     ];

@@ -119,6 +119,8 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
         return true;
     }
 
+    public bool IsRunning(string node) => GetProcessId(node) is not null;
+
     public Task WaitForExitAsync(string node) => GetProcessId(node) is { } process
         ? Wait.UntilAsync(() => GetProcessId(node) != process, RecoveryTimeout, intervalMilliseconds: 10)
         : Task.CompletedTask;
@@ -165,6 +167,12 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
             LastPromotion = step.Name == Step.Promotion ? Wait.Now : LastPromotion;
             _ = OnStep?.Invoke(step);
         }
+    }
+
+    protected void OnExit(string node)
+    {
+        Log.Write($"{node} has exited");
+        _ = OnStep?.Invoke(new(node, null, "exited"));
     }
 
     /// <summary>Reports a command that has run, and returns true if its reply must be dropped.</summary>

@@ -1,7 +1,7 @@
 namespace Operations.Deployments;
 
 /// <summary>A point at which an operation can be interrupted.</summary>
-/// <param name="Caller">The node or AppHost that sent the command, or the node that logged the event.</param>
+/// <param name="Caller">The node or AppHost that sent the command, or the node that the event is about.</param>
 /// <param name="Target">The node that ran the command, or null for an event.</param>
 /// <param name="Name">The name of the command or event.</param>
 internal sealed record Step(string Caller, string? Target, string Name)
@@ -23,7 +23,8 @@ internal sealed record Step(string Caller, string? Target, string Name)
     private static readonly (string Text, string Name)[] Events =
     [
         ("MASTER MODE enabled", Promotion), ("PRIMARY MODE enabled", Promotion), ("Failover election won", Promotion),
-        ("Failover request granted for replid", Promotion), ("Before turning into a replica", "demoted"),
+        ("Failover request granted for replid", Promotion), ("Ready to accept connections", "started"),
+        ("Before turning into a replica", "demoted"),
         ("sync: Flushing old data", "flushing"), ("sync: Finished with success", "synchronized"),
         ("+selected-slave", "selected-replica"), ("+failover-state-wait-promotion", "awaiting-promotion"),
         ("+promoted-slave", "saw-promotion"), ("+switch-master", "switched-primary"),

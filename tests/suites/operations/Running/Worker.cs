@@ -57,7 +57,14 @@ internal sealed class Worker(Assignment assignment)
             var random = new Random(assignment.World.Aggregate(assignment.Options.Seed, (hash, letter) => unchecked((hash * 31) + letter)));
             var moves = Plan.ListMoves(_world, assignment.Options);
             random.Shuffle(moves);
-            await InterruptStepsAsync(moves, random);
+
+            // Operations with few steps may not use up their share, so repeat with new seeds while that makes progress.
+            var (before, remaining) = (int.MaxValue, assignment.Count);
+            while (remaining < before && (remaining > 0 || before == int.MaxValue))
+            {
+                (before, remaining) = (remaining, await InterruptStepsAsync(moves, remaining, random));
+            }
+
             for (var sequence = 0; sequence < assignment.Sequences && HasTime; sequence++)
             {
                 await RunAsync(Plan.CreateSequence(_world, moves, random));
@@ -66,9 +73,9 @@ internal sealed class Worker(Assignment assignment)
     }
 
     /// <summary>Runs each operation undisturbed to discover its steps, and then once for each fault in a random sample.</summary>
-    private async Task InterruptStepsAsync(Move[] moves, Random random)
+    /// <returns>The number of interrupted operations that remain to be run.</returns>
+    private async Task<int> InterruptStepsAsync(Move[] moves, int remaining, Random random)
     {
-        var remaining = assignment.Count;
         var runsAll = assignment.Options is { Count: 0, Sequences: null };
         for (var index = 0; index < moves.Length && HasTime && (remaining > 0 || runsAll); index++)
         {
@@ -84,6 +91,8 @@ internal sealed class Worker(Assignment assignment)
                 remaining -= (await RunAsync(new Case(_world, seed, move))).Result.Interrupted;
             }
         }
+
+        return remaining;
     }
 
     private async Task<(Result Result, Move[] Candidates)> RunAsync(Case test)

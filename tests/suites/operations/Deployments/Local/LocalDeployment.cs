@@ -211,7 +211,7 @@ internal sealed class LocalDeployment(World world, Product product, Size size, b
         {
             relay?.Dispose();
             _processes.TryRemove(KeyValuePair.Create(node, int.Parse(process)));
-            Log.Write($"{node} has exited");
+            OnExit(node);
         }
     }
 }

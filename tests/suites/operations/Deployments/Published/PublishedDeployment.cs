@@ -187,7 +187,7 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
             WriteHosts();
         }
 
-        Log.Write($"{node} has exited");
+        OnExit(node);
         if (!container.IsEnding)
         {
             // Apply the restart policy.
