@@ -27,7 +27,7 @@ internal sealed record Product(string Checkout, string Output)
             Console.WriteLine($"Building an AppHost for {checkout}");
             await Processes.RunAsync(
                 Processes.Dotnet, "build", project, "--configuration=Release", $"--artifacts-path={product.Output}", "--verbosity=quiet",
-                "--disable-build-servers", $"-property:Product={checkout}", "-property:RunAnalyzers=false");
+                "--disable-build-servers", $"-property:Checkout={checkout}", "-property:RunAnalyzers=false");
         }
 
         return product;
