@@ -35,7 +35,7 @@ internal sealed class Report(Options options)
         Console.WriteLine($"{world} FAILED: the worker stopped early. See its error above.");
     }
 
-    /// <summary>Prints the totals, and returns whether everything passed.</summary>
+    /// <summary>Prints the totals, and returns whether something ran and everything passed.</summary>
     public bool PrintSummary()
     {
         if (options.Measures)
@@ -49,7 +49,7 @@ internal sealed class Report(Options options)
 
         var failed = _results.Count(result => result.Error is not null);
         Console.WriteLine($"{_results.Count - failed + _figures.Count} passed, {failed + _crashes} failed");
-        return failed + _crashes == 0;
+        return failed + _crashes == 0 && _results.Count + _figures.Count > 0;
     }
 
     private void PrintCounts()

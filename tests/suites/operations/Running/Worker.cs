@@ -76,7 +76,7 @@ internal sealed class Worker(Assignment assignment)
     /// <returns>The number of interrupted operations that remain to be run.</returns>
     private async Task<int> InterruptStepsAsync(Move[] moves, int remaining, Random random)
     {
-        var runsAll = assignment.Options is { Count: 0, Sequences: null };
+        var runsAll = assignment.Options is { Count: 0, Sequences: null or 0 };
         for (var index = 0; index < moves.Length && HasTime && (remaining > 0 || runsAll); index++)
         {
             var seed = random.Next(1000);
