@@ -179,12 +179,24 @@ internal sealed class KeyMigration(IReshardNodes nodes, TemporarySettings settin
     /// <summary>Moves keys, and returns the number of keys that remain in their slot.</summary>
     private async Task<long> MigrateAsync(SlotMove move, int slot, List<SizedKey> keys, TimeSpan timeout)
     {
+        // The listing is part of the pipeline, so that it runs before the commands of clients that waited for a stalled MIGRATE.
         RedisCommand[] commands =
-            [CreateMigrate(move.Target, keys, timeout, password), RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", slot)];
+        [
+            CreateMigrate(move.Target, keys, timeout, password),
+            RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", slot),
+            RedisCommand.Create("CLUSTER", "GETKEYSINSLOT", slot, SlotContents.MaxListedKeys + KeysPerCommand),
+        ];
         var replies = await nodes.SendAsync(move.Source.Endpoint, commands, isSlow: timeout > TransferTimeout).ConfigureAwait(false);
         if (replies.Zip(commands).FirstOrDefault(pair => pair.First.IsError) is not (var error, { } command))
         {
             return replies[1].AsInt64();
+        }
+
+        if (error.ErrorCode == "IOERR" && !replies[2].IsError)
+        {
+            var remaining = replies[2].AsArray().Select(key => Convert.ToBase64String(key.AsBytes())).ToHashSet(StringComparer.Ordinal);
+            await DiscardCopiesAsync(move.Target, keys.Where(key => remaining.Contains(Convert.ToBase64String(key.Name))))
+                .ConfigureAwait(false);
         }
 
         throw keys[0].Bytes >= LargeKeys.MinBytes && IsRequestRejected(error)
@@ -193,6 +205,27 @@ internal sealed class KeyMigration(IReshardNodes nodes, TemporarySettings settin
                 $"{move.Target.Endpoint} didn't accept the key {keys[0]}. Raise its proto-max-bulk-len and client-query-buffer-limit, "
                 + "or allow CONFIG.")
             : ReshardCommands.Reject(move.Source.Endpoint, command, error);
+    }
+
+    /// <summary>Deletes the target's copies of the keys that a failed <c>MIGRATE</c> left on the source.</summary>
+    /// <remarks>
+    /// A stalled target still receives those keys when it resumes. If a client has deleted one from the source by then, the copy would
+    /// bring it back. The pipeline waits in the target's socket, and first disconnects the source so that no copy arrives afterward. That
+    /// also drops the writes of redirected clients before they're acknowledged. The second round covers a connection from the source that
+    /// the target hadn't accepted yet.
+    /// </remarks>
+    /// <exception cref="RedisConnectionException">The target didn't respond.</exception>
+    private async Task DiscardCopiesAsync(ClusterNodeReport target, IEnumerable<SizedKey> keys)
+    {
+        RedisCommand[] commands =
+        [
+            RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal"),
+            .. keys.SelectMany(key => new[] { RedisCommand.Create("ASKING"), RedisCommand.Create("DEL", key.Name) }),
+        ];
+        for (var round = 0; round < 2; round++)
+        {
+            _ = await nodes.SendAsync(target.Endpoint, commands).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns whether an error can mean that the target closed the connection because of an oversized request.</summary>

@@ -24,7 +24,7 @@ internal sealed record SlotContents(int Slot, long Bytes, IReadOnlyList<SizedKey
     /// The maximum number of keys that are listed at once, because replies count toward the node's memory limit. The size of a slot that
     /// has more keys is extrapolated.
     /// </summary>
-    private const int MaxListedKeys = 5000;
+    public const int MaxListedKeys = 5000;
 
     /// <summary>The number of elements that <c>MEMORY USAGE</c> samples. Reading all of a large key would block the node.</summary>
     private const int Samples = 10_000;

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
+using RedisLib.Modes.Cluster;
+using RedisLib.Resp;
 using RedisLib.Slots;
 using TestServers;
 
@@ -37,6 +40,30 @@ public sealed class ReshardSafetyTests
     [ServerFact(CurrentServers.Valkey)]
     [Trait("Duration", "Long")]
     public Task An_open_slot_that_does_not_fit_moves_back_on_Valkey_9() => ReturnOpenSlotAsync(CurrentServers.Find(CurrentServers.Valkey));
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_key_that_is_deleted_while_the_target_stalls_stays_deleted()
+    {
+        var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 60000");
+        await using var topology = await FormedTopology.CreateAsync(servers);
+        var source = (await topology.WriteAsync(Tag, "value")).ServedBy;
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, CancellationToken.None);
+        var administrator = new ClusterAdministrator(servers.Specification, nodes);
+        await using var connections = new MoveConnections(administrator, nodes, servers.Specification);
+        var reports = await connections.ReadAsync(waitForSlowNodes: true, CancellationToken.None);
+        var move = new SlotMove(reports.Single(report => report.Endpoint == source), reports[0], [HashSlot.Of(Tag)]);
+        var target = topology.Server(move.Target.Endpoint);
+        var stalling = new StallingTarget(connections, target, () => topology.RunAsync(source, RedisCommand.Create("DEL", Tag)));
+        var settings = new TemporarySettings(connections, new());
+        var migration = new KeyMigration(stalling, settings, new(connections, settings, [.. nodes.DataNodes]), password: null);
+
+        await Assert.ThrowsAsync<RedisAdministrationException>(() => migration.MoveSmallAsync(
+            move, new(connections, move.Target, reports, NodeUsage.MovingPercent), _ => { }, CancellationToken.None));
+
+        Assert.Equal(0, (await topology.RunAsync(move.Target.Endpoint, RedisCommand.Create("DBSIZE"))).AsInt64());
+    }
 
     [Theory]
     [InlineData("proto-max-bulk-len 1mb", "client-query-buffer-limit 1mb", "rename-command KEYS \"\"")]
@@ -157,6 +184,36 @@ public sealed class ReshardSafetyTests
         await Eventually.Is(async () => (await Task.WhenAll(GetNodes(topology)[..3].SelectMany(node => tags.Select(
             tag => topology.RunAsync(node, RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", HashSlot.Of(tag)))))))
             .Sum(count => count.AsInt64()) == keys);
+    }
+
+    /// <summary>Pauses the target until <c>MIGRATE</c> has timed out and an action has run.</summary>
+    private sealed class StallingTarget(IReshardNodes nodes, RedisProcess target, Func<Task> beforeResuming) : IReshardNodes
+    {
+        public TimeProvider Time => nodes.Time;
+
+        public async Task<IReadOnlyList<RespValue>> SendAsync(RedisEndpoint node, IReadOnlyList<RedisCommand> commands, bool isSlow = false)
+        {
+            if (commands is not [{ Name: "MIGRATE" }, ..])
+            {
+                return await nodes.SendAsync(node, commands, isSlow);
+            }
+
+            target.Pause();
+            var replies = await nodes.SendAsync(node, commands, isSlow);
+            await beforeResuming();
+            target.Resume();
+            return replies;
+        }
+
+        public Task<ClusterNodeReport[]> ReadAsync(bool waitForSlowNodes, CancellationToken cancellationToken) =>
+            nodes.ReadAsync(waitForSlowNodes, cancellationToken);
+
+        public Task RunAsync(ClusterStep step, CancellationToken cancellationToken) => nodes.RunAsync(step, cancellationToken);
+
+        public Task FailOverAsync(RedisEndpoint replica, CancellationToken cancellationToken) =>
+            nodes.FailOverAsync(replica, cancellationToken);
+
+        public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => nodes.DelayAsync(delay, cancellationToken);
     }
 
     private sealed class Callback(Action<ReshardProgress> report) : IProgress<ReshardProgress>
