@@ -104,16 +104,21 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <summary>
     /// Returns the data nodes that must not be promoted because their <c>replica-priority</c> is 0. Unresponsive nodes are omitted.
     /// </summary>
-    public async Task<IReadOnlySet<RedisEndpoint>> ReadNeverPromotedAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlySet<RedisEndpoint>> ReadNeverPromotedAsync(CancellationToken cancellationToken) =>
+        (await ReadPrioritiesAsync(cancellationToken).ConfigureAwait(false)).Where(one => one.Value == 0).Select(one => one.Key)
+            .ToHashSet();
+
+    /// <summary>Returns the <c>replica-priority</c> of each replica that responds.</summary>
+    public async Task<IReadOnlyDictionary<RedisEndpoint, long>> ReadPrioritiesAsync(CancellationToken cancellationToken)
     {
         var priorities = await NodeQuery.RunAsync(
             DataConnections,
             [RedisCommand.Create("INFO", "replication")],
-            (endpoint, response) => (endpoint, IsNever: response.Error is null
-                && InfoReply.Parse(response.Replies[0].AsString()).GetNumber("slave_priority", defaultValue: 1) == 0),
+            (endpoint, response) => KeyValuePair.Create(
+                endpoint, response.Error is null ? InfoReply.Parse(response.Replies[0].AsString()).GetNumber("slave_priority", -1) : -1),
             ReplyTimeout,
             cancellationToken).ConfigureAwait(false);
-        return priorities.Where(priority => priority.IsNever).Select(priority => priority.endpoint).ToHashSet();
+        return priorities.Where(priority => priority.Value >= 0).ToDictionary();
     }
 
     /// <summary>
@@ -171,6 +176,26 @@ internal sealed class AdministeredNodes : IAsyncDisposable
                 $"{GetStepName(command)} failed with a connection error: {exception.Message}", exception);
         }
     }
+
+    /// <summary>Runs an optional command, and returns its reply, or null if the node rejected it or didn't respond.</summary>
+    public async Task<RespValue?> TrySendAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunAsync(endpoint, command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisAdministrationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the value of a numeric setting, or null if the node didn't report it.</summary>
+    public async Task<long?> TryGetSettingAsync(RedisEndpoint endpoint, string name) =>
+        await TrySendAsync(endpoint, RedisCommand.Create("CONFIG", "GET", name), CancellationToken.None).ConfigureAwait(false) is { } reply
+            && reply.AsMap().TryGetValue(name, out var value) && long.TryParse(value.AsString(), provider: null, out var number)
+            ? number
+            : null;
 
     /// <summary>
     /// Runs <c>CONFIG REWRITE</c> so that <c>CONFIG SET</c> and <c>REPLICAOF</c> changes survive a restart. Logs a warning on failure.

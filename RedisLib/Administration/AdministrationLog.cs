@@ -18,14 +18,8 @@ internal static partial class AdministrationLog
     [LoggerMessage(2004, LogLevel.Warning, "Failed to save the new role of {Node} to its configuration file: {Reason}")]
     public static partial void ConfigurationNotSaved(this ILogger logger, RedisEndpoint node, string reason);
 
-    [LoggerMessage(2005, LogLevel.Warning, "{Node} may continue to reject writes until it is safe to accept them: {Reason}")]
-    public static partial void WritesStayRefused(this ILogger logger, RedisEndpoint node, string reason);
-
     [LoggerMessage(2006, LogLevel.Warning, "Failed to restore the original replica-priority of {Node}: {Reason}")]
     public static partial void PriorityNotRestored(this ILogger logger, RedisEndpoint node, string reason);
-
-    [LoggerMessage(2007, LogLevel.Information, "{Node} is accepting writes again")]
-    public static partial void WritesAreTakenAgain(this ILogger logger, RedisEndpoint node);
 
     [LoggerMessage(2008, LogLevel.Information, "Migration from {Source} to {Target}: {Phase}")]
     public static partial void MigrationReached(this ILogger logger, string source, string target, MigrationPhase phase);

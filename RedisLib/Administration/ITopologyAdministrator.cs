@@ -26,8 +26,7 @@ public interface ITopologyAdministrator : IAsyncDisposable
     /// </remarks>
     /// <param name="replica">The replica to promote, or <see langword="null"/> to select one automatically.</param>
     /// <param name="cancellationToken">
-    /// A token to cancel the wait. A failover that has already started continues. In Sentinel mode, writes to the old master are blocked
-    /// during the failover, so a canceled call can take a few seconds to return, until that master is replaced or accepts writes again.
+    /// A token to cancel the wait. A failover that has already started continues, and a canceled call can take a few seconds to return.
     /// </param>
     /// <exception cref="RedisException">No replica is eligible for promotion, or the failover didn't complete.</exception>
     Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken);
@@ -37,6 +36,6 @@ public interface ITopologyAdministrator : IAsyncDisposable
 /// <param name="OldMaster">The master before the failover.</param>
 /// <param name="NewMaster">The master after the failover.</param>
 /// <param name="MayHaveLostWrites">
-/// Whether the old master didn't participate, in which case any acknowledged writes that it had not replicated are lost.
+/// Whether the new master isn't known to have every write that the old master acknowledged, for example because the old master was down.
 /// </param>
 public sealed record FailoverResult(RedisEndpoint OldMaster, RedisEndpoint NewMaster, bool MayHaveLostWrites = false);

@@ -28,6 +28,14 @@ public sealed record TopologySpecification
     /// </summary>
     public IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
 
+    /// <summary>Gets a callback that durably records which replica is about to be promoted, or <see langword="null"/>.</summary>
+    /// <remarks>
+    /// Use it if you assign the roles yourself after a restart. In a planned failover, it's called while the master has paused writes and
+    /// the replica has all of them, so it must return quickly. If the failover is then abandoned, the callback receives
+    /// <see langword="null"/> before writes resume. It isn't called in Cluster or Raft mode, where the nodes record their own roles.
+    /// </remarks>
+    public Action<PromotionIntent?>? SavePromotionIntent { get; init; }
+
     /// <summary>Gets the sentinels. Empty except in <see cref="RedisMode.Sentinel"/> mode.</summary>
     public IReadOnlyList<TopologyNode> Sentinels { get; init; } = [];
 

@@ -1,3 +1,5 @@
+using RedisLib.Connections;
+
 namespace RedisLib.Administration.Replication;
 
 /// <summary>Identifies the version of a node's dataset by its replication ID and offset.</summary>
@@ -30,6 +32,23 @@ internal sealed record DatasetVersion(bool HasKeys, string ReplicationId, long O
             former.Any(digit => digit != '0') ? former : null,
             fields.GetNumber("second_repl_offset"));
     }
+
+    /// <summary>Returns whether a former master is known to have lost none of its writes when it became a replica.</summary>
+    /// <remarks>
+    /// Call this method on a version that was read while the node was the master, once the node is synchronized. The new master accepts a
+    /// partial resynchronization only if it has all of the node's writes, and only then does the node keep its previous replication ID.
+    /// </remarks>
+    public async Task<bool> IsContinuedAsync(AdministeredNodes nodes, RedisEndpoint node, CancellationToken cancellationToken) =>
+        await TryReadAsync(nodes, node, cancellationToken).ConfigureAwait(false) is { } now && now.PreviousId == ReplicationId;
+
+    /// <summary>Reads the dataset version from a node, or returns null if the node doesn't report it.</summary>
+    public static async Task<DatasetVersion?> TryReadAsync(
+        AdministeredNodes nodes, RedisEndpoint node, CancellationToken cancellationToken) => (await NodeQuery.RunAsync(
+            [nodes[node]],
+            [Command],
+            (_, response) => response.Error is null ? Parse(response.Replies[0].AsString()) : null,
+            AdministeredNodes.CommandTimeout,
+            cancellationToken).ConfigureAwait(false))[0];
 
     /// <summary>Returns whether this node would permanently lose data by becoming a replica of the given master.</summary>
     /// <remarks>

@@ -29,11 +29,17 @@ internal sealed class WritePause : IAsyncDisposable
 
     /// <summary>Pauses writes on the given masters.</summary>
     /// <exception cref="RedisAdministrationException">A node didn't respond or is older than Redis 6.2.</exception>
+    public static Task<WritePause> BeginAsync(
+        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken) =>
+        BeginAsync(nodes, masters, Limit + Margin, cancellationToken);
+
+    /// <summary>Pauses writes on the given masters for at most the specified time.</summary>
+    /// <exception cref="RedisAdministrationException">A node didn't respond or is older than Redis 6.2.</exception>
     public static async Task<WritePause> BeginAsync(
-        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken)
+        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, TimeSpan duration, CancellationToken cancellationToken)
     {
         var pause = new WritePause(nodes);
-        var command = RedisCommand.Create("CLIENT", "PAUSE", (long)(Limit + Margin).TotalMilliseconds, "WRITE");
+        var command = RedisCommand.Create("CLIENT", "PAUSE", (long)duration.TotalMilliseconds, "WRITE");
         try
         {
             foreach (var master in masters)

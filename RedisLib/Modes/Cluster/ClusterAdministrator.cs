@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using RedisLib.Administration;
+using RedisLib.Administration.Replication;
 using RedisLib.Connections;
 
 namespace RedisLib.Modes.Cluster;
@@ -9,7 +10,7 @@ namespace RedisLib.Modes.Cluster;
 /// Creates and reshards a Redis Cluster, and performs manual failovers. The cluster nodes handle automatic failover themselves.
 /// </summary>
 internal sealed class ClusterAdministrator(TopologySpecification initial, AdministeredNodes nodes)
-    : IClusterAdministrator, INodeAdministrator
+    : IClusterAdministrator, IRecoveryAdministrator, INodeAdministrator
 {
     /// <summary>The time to wait before reissuing CLUSTER FAILOVER. A replica abandons a manual failover after 5 seconds.</summary>
     /// <remarks>
@@ -43,16 +44,19 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             ClusterFailover.Choose(reports, replica, await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false));
         var myself = reports.First(report => report.Endpoint == target).Myself!;
         var oldMaster = reports.First(report => report.Endpoint == target).Nodes.First(node => node.Id == myself.MasterId);
+        var oldReport = Array.Find(reports, report => report.Error is null && report.Myself?.Id == oldMaster.Id);
+        var before = oldReport is null
+            ? null
+            : await DatasetVersion.TryReadAsync(nodes, oldReport.Endpoint, cancellationToken).ConfigureAwait(false);
 
         await StartFailoverAsync(target, isForced, cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
-        var (isAnnounced, hasMasterResponded) = (false, false);
+        var isAnnounced = false;
         await AdministeredNodes.PollAsync(
             async token =>
             {
                 var seen = await ReadAsync(token).ConfigureAwait(false);
                 var problem = ClusterFailover.GetPendingReason(seen, myself.Id, oldMaster.Id);
-                hasMasterResponded |= seen.Any(report => report.Error is null && report.Myself?.Id == oldMaster.Id);
                 if (!isAnnounced && (problem is null || seen.Any(report => report.Endpoint == target && report.SlotCount > 0)))
                 {
                     // Notify clients as soon as the replica is promoted. The old master can take much longer to synchronize with it.
@@ -75,11 +79,51 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             AdministeredNodes.FailoverTimeout,
             $"failover to {target}",
             cancellationToken).ConfigureAwait(false);
-        var oldEndpoint = oldMaster.Endpoint ?? reports.FirstOrDefault(report => report.Myself?.Id == oldMaster.Id)?.Endpoint ?? target;
+        var oldEndpoint = oldMaster.Endpoint ?? oldReport?.Endpoint ?? target;
         nodes.Logger.FailedOver(ModeNames.Of(RedisMode.Cluster), oldEndpoint, target);
 
-        // If the old master is unresponsive, an automatic failover can promote the replica without waiting for the last writes.
-        return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: isForced || !hasMasterResponded);
+        // If the old master stalls, an automatic failover can promote the replica without waiting for the last writes.
+        var isLossless = !isForced && before is not null
+            && await before.IsContinuedAsync(nodes, oldReport!.Endpoint, cancellationToken).ConfigureAwait(false);
+        return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: !isLossless);
+    }
+
+    public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
+    {
+        var reports = await ReadForChangeAsync(_specification, cancellationToken).ConfigureAwait(false);
+        var report = Array.Find(reports, one => one.Endpoint == replica);
+        var oldMaster = report?.Nodes.FirstOrDefault(node => node.Id == report.Myself?.MasterId);
+        if (oldMaster is not { Slots: [var slots, ..] } || Array.Exists(reports, one => one.Myself?.Id == oldMaster.Id))
+        {
+            throw new RedisAdministrationException($"{replica} can't be promoted by force unless its master is down.");
+        }
+
+        // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.
+        var hasMajority = reports.Count(one => one.SlotCount > 0) > report!.Nodes.Count(node => node.Slots.Count > 0) / 2;
+        var command = RedisCommand.Create("CLUSTER", "FAILOVER", hasMajority ? "FORCE" : "TAKEOVER");
+        await nodes.RunAsync(replica, command, cancellationToken).ConfigureAwait(false);
+        var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
+        ClusterNodeReport? owner = null;
+        await AdministeredNodes.PollAsync(
+            async token =>
+            {
+                var seen = await ReadAsync(token).ConfigureAwait(false);
+                owner = Array.Find(seen, one => one.Myself is { } myself && ClusterPlan.Owns(myself, slots.First));
+                if (owner is null && attempt.HasPassed)
+                {
+                    _ = await nodes.TrySendAsync(replica, command, token).ConfigureAwait(false);
+                    attempt = new Deadline(TimeProvider.System, AttemptTimeout);
+                }
+
+                return owner is null
+                    ? $"{replica} has not been elected yet"
+                    : ClusterFailover.GetPendingReason(seen, owner.Myself!.Id, oldMaster.Id);
+            },
+            AdministeredNodes.FailoverTimeout,
+            $"failover to {replica}",
+            cancellationToken).ConfigureAwait(false);
+        await FailoverAnnouncement.PublishAsync(nodes, owner!.Endpoint, cancellationToken).ConfigureAwait(false);
+        return new FailoverResult(oldMaster.Endpoint ?? replica, owner.Endpoint, MayHaveLostWrites: true);
     }
 
     public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];

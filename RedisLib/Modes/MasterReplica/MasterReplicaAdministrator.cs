@@ -7,15 +7,11 @@ namespace RedisLib.Modes.MasterReplica;
 
 /// <summary>Sets up a master with replicas and performs manual failovers. This mode has no automatic failover.</summary>
 internal sealed class MasterReplicaAdministrator(TopologySpecification specification, AdministeredNodes nodes)
-    : IReplicationAdministrator, INodeAdministrator
+    : IReplicationAdministrator, IRecoveryAdministrator, INodeAdministrator
 {
-    /// <summary>
-    /// The time that the replica has to catch up while the master pauses writes. It is passed as the TIMEOUT option of FAILOVER.
-    /// </summary>
-    private const int CatchUpMilliseconds = 5000;
-
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly ForcedRoleChanges _forced = new(nodes);
+    private readonly Handover _handover = new(specification, nodes);
     private RedisEndpoint? _lastMaster;
 
     /// <summary>
@@ -61,28 +57,19 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
             ? ReplicaSelection.Choose(reports, replica, neverPromoted)
             : ReplicaSelection.ChooseAfterFailure(reports, replica, neverPromoted);
         var oldMaster = master?.Endpoint ?? reports.First(report => report.Endpoint == target).Role!.Master!.Value;
-        if (master is not null)
-        {
-            await AdministeredNodes.PollAsync(
-                token => TryStartFailoverAsync(oldMaster, target, token),
-                AdministeredNodes.FailoverTimeout,
-                $"failover to {target}",
-                cancellationToken)
-                .ConfigureAwait(false);
-        }
-        else
+        var intent = new PromotionIntent(oldMaster, target, Epoch: 0);
+        if (master is null)
         {
             // The master is down, so its unreplicated writes are lost. Make sure that writes that reached any replica are preserved.
             await _replication.ThrowIfDataLossAsync(target, reports, cancellationToken).ConfigureAwait(false);
+            specification.SavePromotionIntent?.Invoke(intent);
             await nodes.RunAsync(target, RedisCommand.Create("REPLICAOF", "NO", "ONE"), cancellationToken).ConfigureAwait(false);
         }
+        else if (!await _handover.TryRunAsync(intent, Handover.CatchUpTimeout).ConfigureAwait(false))
+        {
+            throw new RedisAdministrationException($"{target} didn't catch up in time, so {oldMaster} is still the master.");
+        }
 
-        await AdministeredNodes.PollAsync(
-            token => CheckRolesAsync(oldMaster, target, token),
-            AdministeredNodes.FailoverTimeout,
-            $"failover to {target}",
-            cancellationToken)
-            .ConfigureAwait(false);
         _lastMaster = target;
         ImmutableInterlocked.Update(ref _replaced, replaced => replaced.Remove(target));
         await FailoverAnnouncement.PublishAsync(nodes, target, cancellationToken).ConfigureAwait(false);
@@ -110,6 +97,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         await _replication.ThrowIfDataLossAsync(target, candidates, cancellationToken).ConfigureAwait(false);
 
         // Ignore cancellation from here on. Stopping halfway would leave the replicas divided between two masters.
+        specification.SavePromotionIntent?.Invoke(new(oldMaster, target, Epoch: 0));
         await nodes.RunAsync(target, RedisCommand.Create("REPLICAOF", "NO", "ONE"), CancellationToken.None).ConfigureAwait(false);
         _lastMaster = target;
         ImmutableInterlocked.Update(ref _replaced, replaced => replaced.Remove(target).Add(oldMaster));
@@ -119,6 +107,9 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, target);
         return new FailoverResult(oldMaster, target, MayHaveLostWrites: true);
     }
+
+    public Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken) =>
+        ForceFailOverAsync(replica, cancellationToken);
 
     public async Task DemoteAsync(RedisEndpoint node, CancellationToken cancellationToken)
     {
@@ -174,36 +165,5 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         // Don't overwrite the result of a forced failover that completed during the query.
         _ = Interlocked.CompareExchange(ref _replaced, replaced, before);
         return (ReplicationHealth.FindMaster(Array.FindAll(reports, report => !replaced.Contains(report.Endpoint)), lastMaster), reports);
-    }
-
-    /// <summary>
-    /// Sends FAILOVER to the master and returns the error message if the replica isn't online yet. A replica reports that its link is up
-    /// slightly before the master considers it online.
-    /// </summary>
-    private async Task<string?> TryStartFailoverAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var command = RedisCommand.Create("FAILOVER", "TO", target.Host, target.Port, "TIMEOUT", CatchUpMilliseconds);
-            await nodes.RunAsync(oldMaster, command, cancellationToken).ConfigureAwait(false);
-            return null;
-        }
-        catch (RedisAdministrationException error) when (error.Message.Contains("is not online", StringComparison.Ordinal))
-        {
-            return error.Message;
-        }
-    }
-
-    /// <summary>
-    /// Returns the reason that the role switch isn't complete yet, or null if it is. FAILOVER replies immediately, but the master steps
-    /// down only after the replica has caught up.
-    /// </summary>
-    private async Task<string?> CheckRolesAsync(RedisEndpoint oldMaster, RedisEndpoint target, CancellationToken cancellationToken)
-    {
-        var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-        return reports.First(report => report.Endpoint == target).Role?.Role != NodeRole.Master ? $"{target} is not a master yet"
-            : reports.FirstOrDefault(report => report.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master
-                ? $"{oldMaster} is still a master"
-            : null;
     }
 }

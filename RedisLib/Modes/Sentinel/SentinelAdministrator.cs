@@ -7,14 +7,21 @@ namespace RedisLib.Modes.Sentinel;
 /// <summary>
 /// Sets up a master with replicas and configures sentinels to monitor it. After setup, the sentinels determine which node is the master.
 /// </summary>
-internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes) : INodeAdministrator
+internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes)
+    : IRecoveryAdministrator, INodeAdministrator
 {
+    /// <summary>The default interval at which sentinels send INFO, which is how they discover replicas.</summary>
+    private const int DefaultInfoMilliseconds = 10_000;
+
+    /// <summary>The INFO interval while nodes are added or removed. Sentinels use the same interval during a failover.</summary>
+    private const int ResizeInfoMilliseconds = 1000;
+
+    /// <summary>The most replicas that a write fence can record. Its value is <see cref="int.MaxValue"/> minus that number.</summary>
+    private const int MaxFencedReplicas = 10_000;
+
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
-    private readonly PendingFences _pendingFences = new();
-
-    /// <summary>Gets the timeout for completing a failover and for removing the old master's write fence.</summary>
-    internal TimeSpan Timeout { get; init; } = AdministeredNodes.FailoverTimeout;
+    private readonly SentinelHello _hello = new(specification, nodes);
 
     public async Task FormAsync(CancellationToken cancellationToken)
     {
@@ -29,71 +36,85 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
         await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.MonitorAsync(sentinel, master.Value, cancellationToken)))
             .ConfigureAwait(false);
-        var periods = await ShortenedPeriods.ForFormationAsync(nodes, cancellationToken).ConfigureAwait(false);
-        await using (periods.ConfigureAwait(false))
-        {
-            await AdministeredNodes.PollAsync(CheckFormationAsync, AdministeredNodes.StepTimeout, "sentinel setup", cancellationToken)
-                .ConfigureAwait(false);
-        }
+        await AdministeredNodes.PollAsync(AdvanceFormationAsync, AdministeredNodes.StepTimeout, "sentinel setup", cancellationToken)
+            .ConfigureAwait(false);
 
-        // Any master that was replaced is a replica by now, so it is safe to remove leftover write fences.
-        await WriteFence.RemoveLeftoverAsync(nodes, cancellationToken).ConfigureAwait(false);
+        // Any master that was replaced is a replica by now, so it is safe to undo what an interrupted failover left behind.
+        await ReplicaPriorities.RestoreAsync(nodes).ConfigureAwait(false);
+        await RemoveWriteFencesAsync(cancellationToken).ConfigureAwait(false);
         nodes.Logger.Formed(ModeNames.Of(specification.Mode), master.ToString()!);
     }
 
     public async Task<TopologyDescription> DescribeAsync(CancellationToken cancellationToken)
     {
-        _pendingFences.StartRemoval();
         var dataNodes = nodes.ReadRolesAsync(cancellationToken);
-        var sentinels = ReadSentinelsAsync(cancellationToken);
+        var sentinels = _steps.ReadAsync(cancellationToken);
         return SentinelHealthEvaluator.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
     }
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
-        using var held = await _pendingFences.HoldAsync(cancellationToken).ConfigureAwait(false);
         var oldMaster = (await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false)).CurrentMaster!.Value;
-        var newMaster = oldMaster;
         var healthBefore = (await DescribeAsync(cancellationToken).ConfigureAwait(false)).Health;
-        var periods = await ShortenedPeriods.ForFailoverAsync(nodes, cancellationToken).ConfigureAwait(false);
-        await using (periods.ConfigureAwait(false))
+
+        // After another failover, a sentinel can need two of its 10-second polls to demote the old master and to see the result.
+        await AdministeredNodes.PollAsync(
+            async token =>
+            {
+                var roles = await nodes.ReadRolesAsync(token).ConfigureAwait(false);
+                var reports = await ReadSentinelsForChangeAsync(nodes.Sentinels, token).ConfigureAwait(false);
+                return SentinelFailover.GetPromotionBlocker(reports) ?? SentinelFailover.FindUndemotedMaster(roles, reports);
+            },
+            AdministeredNodes.StepTimeout,
+            $"failover from {oldMaster}",
+            cancellationToken).ConfigureAwait(false);
+
+        // An automatic failover may have replaced the master in the meantime.
+        var leader = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
+        var result = await new PlannedFailover(specification, nodes, _steps).RunAsync(leader, replica, healthBefore, cancellationToken)
+            .ConfigureAwait(false);
+        nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), result.OldMaster, result.NewMaster);
+        return result;
+    }
+
+    public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
+    {
+        var oldMaster = (await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false)).CurrentMaster!.Value;
+        try
         {
+            // Keep the sentinels from promoting a second replica.
+            _ = await _steps.TryHoldAsync().ConfigureAwait(false);
             await AdministeredNodes.PollAsync(
-                async token =>
-                {
-                    var roles = await nodes.ReadRolesAsync(token).ConfigureAwait(false);
-                    var reports = await ReadSentinelsForChangeAsync(nodes.Sentinels, token).ConfigureAwait(false);
-                    return SentinelFailover.GetPromotionBlocker(reports) ?? SentinelFailover.FindUndemotedMaster(roles, reports);
-                },
+                async token => Array.Find(await _steps.ReadAsync(token).ConfigureAwait(false), one => one.IsFailingOver) is { } busy
+                    ? $"{busy.Endpoint} has not finished another failover"
+                    : null,
                 AdministeredNodes.FailoverTimeout,
-                $"failover from {oldMaster}",
+                $"failover to {replica}",
                 cancellationToken).ConfigureAwait(false);
+            var newest = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
+            var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
+            if (Array.Find(roles, node => node.Endpoint == newest.CurrentMaster)?.Role?.Role == NodeRole.Master)
+            {
+                return newest.CurrentMaster != oldMaster
+                    ? new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true)
+                    : throw new RedisAdministrationException($"The master {oldMaster} is responding. Perform a normal failover instead.");
+            }
 
-            // An automatic failover may have replaced the master in the meantime.
-            var leader = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
-            oldMaster = leader.CurrentMaster!.Value;
-            var preference = await _steps.PreferAsync(leader.Endpoint, oldMaster, replica, cancellationToken).ConfigureAwait(false);
-            await using var restored = preference.ConfigureAwait(false);
-            Task<SentinelReport[]> WatchAsync(CancellationToken token) => WatchFailoverAsync(oldMaster, periods, token);
-            var fence = await WriteFence.SetAsync(
-                nodes, oldMaster, WatchAsync, leader.Endpoint, _pendingFences, Timeout, cancellationToken).ConfigureAwait(false);
-            await using var removed = fence.ConfigureAwait(false);
-            await _steps.PromoteAsync(leader.Endpoint, cancellationToken).ConfigureAwait(false);
-            await AdministeredNodes.PollAsync(
-                async token =>
-                {
-                    var reports = await WatchAsync(token).ConfigureAwait(false);
-                    newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
-                    return SentinelFailover.GetPendingReason(
-                        oldMaster, healthBefore, await nodes.ReadRolesAsync(token).ConfigureAwait(false), reports);
-                },
-                Timeout,
-                $"failover from {oldMaster}",
-                cancellationToken).ConfigureAwait(false);
+            _ = ReplicaSelection.ChooseForced(roles, replica);
+            specification.SavePromotionIntent?.Invoke(new(oldMaster, replica, newest.Master!.ConfigEpoch));
+            await nodes.RunAsync(replica, RedisCommand.Create("REPLICAOF", "NO", "ONE"), CancellationToken.None).ConfigureAwait(false);
+            await _hello.AnnounceAsync(replica, await _steps.ReadAsync(CancellationToken.None).ConfigureAwait(false), _ => true)
+                .ConfigureAwait(false);
+            await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);
+            var others = roles.Where(node => node.Role?.Role == NodeRole.Replica && node.Endpoint != replica);
+            await new ForcedRoleChanges(nodes).RepointAsync(others, replica).ConfigureAwait(false);
+            nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, replica);
+            return new FailoverResult(oldMaster, replica, MayHaveLostWrites: true);
         }
-
-        nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, newMaster);
-        return new FailoverResult(oldMaster, newMaster);
+        finally
+        {
+            await _steps.RestoreAsync(await _steps.ReadAsync(CancellationToken.None).ConfigureAwait(false)).ConfigureAwait(false);
+        }
     }
 
     public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];
@@ -102,8 +123,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     public async Task RefreshMembershipAsync(CancellationToken cancellationToken)
     {
-        var periods = await ShortenedPeriods.ForMembershipAsync(nodes, cancellationToken).ConfigureAwait(false);
-        await using (periods.ConfigureAwait(false))
+        await _steps.SetInfoPeriodAsync(ResizeInfoMilliseconds).ConfigureAwait(false);
+        try
         {
             // A reset sentinel can't vote until it has rediscovered its peers, so refresh one at a time.
             foreach (var sentinel in nodes.Sentinels)
@@ -113,39 +134,25 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                     .ConfigureAwait(false);
             }
         }
+        finally
+        {
+            await _steps.SetInfoPeriodAsync(DefaultInfoMilliseconds).ConfigureAwait(false);
+        }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _pendingFences.DisposeAsync().ConfigureAwait(false);
-        await nodes.DisposeAsync().ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
     private async Task<SentinelReport> FindNewestSentinelAsync(CancellationToken cancellationToken)
     {
-        var sentinels = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
+        var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
         return SentinelHealthEvaluator.FindNewest(sentinels)
             ?? throw new RedisAdministrationException(
                 $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
     }
 
-    /// <summary>Queries the sentinels, and makes those that know the new master demote the old one sooner.</summary>
-    private async Task<SentinelReport[]> WatchFailoverAsync(
-        RedisEndpoint oldMaster, ShortenedPeriods periods, CancellationToken cancellationToken)
-    {
-        var reports = await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false);
-        var newMaster = SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster ?? oldMaster;
-        var switched = reports.Where(report => newMaster != oldMaster && report.CurrentMaster == newMaster);
-        await periods.SpeedUpDemotionAsync(switched.Select(report => report.Endpoint), cancellationToken).ConfigureAwait(false);
-        return reports;
-    }
-
-    private Task<SentinelReport[]> ReadSentinelsAsync(CancellationToken cancellationToken) =>
-        SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
-
     private Task<SentinelReport[]> ReadSentinelsForChangeAsync(IEnumerable<RedisEndpoint> required, CancellationToken cancellationToken) =>
         nodes.ReadForChangeAsync(
-            ReadSentinelsAsync,
+            _steps.ReadAsync,
             reports => reports.Where(report => !report.IsUp).Select(report => report.Endpoint).Intersect(required),
             cancellationToken);
 
@@ -153,7 +160,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     /// <exception cref="RedisAdministrationException">The sentinels monitor a server that isn't part of this topology.</exception>
     private async Task<RedisEndpoint?> GetMonitoredMasterAsync(CancellationToken cancellationToken)
     {
-        var newest = SentinelHealthEvaluator.FindNewest(await ReadSentinelsAsync(cancellationToken).ConfigureAwait(false));
+        var newest = SentinelHealthEvaluator.FindNewest(await _steps.ReadAsync(cancellationToken).ConfigureAwait(false));
         return newest is null || nodes.DataNodes.Contains(newest.CurrentMaster!.Value)
             ? newest?.CurrentMaster
             : throw new RedisAdministrationException(
@@ -192,6 +199,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             return $"{sentinel} still lists a removed replica";
         }
 
+        await _hello.IntroduceAsync(sentinels, cancellationToken).ConfigureAwait(false);
         var expected = roles.Where(node => node.IsInSync).Select(node => node.Endpoint)
             .Concat(sentinels.Where(one => one.Error is null && one != report).Select(one => one.Endpoint));
         return expected.Except(known.Concat(report.Sentinels.Select(other => other.Endpoint))).ToList() is [var missing, ..]
@@ -199,9 +207,35 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             : null;
     }
 
-    private async Task<string?> CheckFormationAsync(CancellationToken cancellationToken)
+    /// <summary>Sends the sentinels what they lack. Returns the reason that the topology isn't healthy yet, or null when it is.</summary>
+    private async Task<string?> AdvanceFormationAsync(CancellationToken cancellationToken)
     {
-        var description = await DescribeAsync(cancellationToken).ConfigureAwait(false);
-        return description.Health == TopologyHealth.Healthy ? null : description.ProblemText;
+        var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
+        await _hello.IntroduceAsync(sentinels, cancellationToken).ConfigureAwait(false);
+        await (SentinelFailover.FindUnannouncedMaster(roles, sentinels) is { } master
+            ? _hello.AnnounceAsync(master, sentinels, _ => true)
+            : _steps.RestoreAsync(sentinels)).ConfigureAwait(false);
+        var description = SentinelHealthEvaluator.Describe(roles, sentinels);
+        return description.Health != TopologyHealth.Healthy ? description.ProblemText
+            : Array.Find(sentinels, report => report.Master!.IsMuted) is { } muted ? $"{muted.Endpoint} has not finished a failover"
+            : null;
+    }
+
+    /// <summary>
+    /// Restores min-replicas-to-write on nodes where an interrupted failover of version 0.6 or earlier left an unreachable value.
+    /// </summary>
+    private async Task RemoveWriteFencesAsync(CancellationToken cancellationToken)
+    {
+        const string Setting = "min-replicas-to-write";
+        foreach (var node in nodes.DataNodes)
+        {
+            if (int.MaxValue - await nodes.TryGetSettingAsync(node, Setting).ConfigureAwait(false) is <= MaxFencedReplicas and var replicas)
+            {
+                await nodes.RunAsync(node, RedisCommand.Create("CONFIG", "SET", Setting, replicas), cancellationToken)
+                    .ConfigureAwait(false);
+                await nodes.SaveConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
+            }
+        }
     }
 }

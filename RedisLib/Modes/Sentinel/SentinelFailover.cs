@@ -3,9 +3,7 @@ using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>
-/// Determines when a manual Sentinel failover can start, when it is complete, and when the old master's write fence can be removed.
-/// </summary>
+/// <summary>Determines when a manual Sentinel failover can start, and when it is complete.</summary>
 internal static class SentinelFailover
 {
     /// <summary>Returns the reason that it isn't safe to promote a replica yet, or null if it is safe.</summary>
@@ -65,27 +63,14 @@ internal static class SentinelFailover
         return description.Health > healthBefore ? description.ProblemText : null;
     }
 
-    /// <summary>
-    /// Returns whether a master's write fence can be removed safely. This is the case if the node is now a replica, or if the sentinels
-    /// still consider it the master and no failover is in progress.
-    /// </summary>
-    /// <param name="master">The fenced master.</param>
-    /// <param name="role">The role that the master reports, or null if it didn't respond.</param>
-    /// <param name="sentinels">The reports from the sentinels.</param>
-    /// <param name="leader">The sentinel that was asked to perform the failover. Only its report shows the failover's progress.</param>
-    /// <param name="hasLeaderExited">
-    /// Whether that sentinel had exited before the others were queried, which aborts its failover. If all other sentinels keep the old
-    /// master, they demote any replica that it promoted.
-    /// </param>
-    public static bool CanRemoveFence(
-        RedisEndpoint master, RoleReply? role, IReadOnlyList<SentinelReport> sentinels, RedisEndpoint leader, bool hasLeaderExited = false)
+    /// <summary>Returns the node that took over in a planned failover that the sentinels weren't told about, or null.</summary>
+    public static RedisEndpoint? FindUnannouncedMaster(IReadOnlyList<DataNodeReport> roles, IReadOnlyList<SentinelReport> sentinels)
     {
-        var watching = sentinels.Where(report => report.Master is not null).ToList();
-        var others = sentinels.Where(report => report.Endpoint != leader).ToList();
-        return role is { Role: NodeRole.Replica }
-            || (role is not null
-                && (watching.Exists(report => report.Endpoint == leader)
-                    || (hasLeaderExited && others.Count > 0 && others.TrueForAll(watching.Contains)))
-                && watching.TrueForAll(report => report.CurrentMaster == master && !report.IsFailingOver));
+        var named = SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster;
+        return !sentinels.Any(report => report.IsFailingOver)
+            && roles.Where(report => report.Role?.Role == NodeRole.Master).ToList() is [var master]
+            && roles.Any(report => report.Endpoint == named && report.IsInSync && report.Role!.Master == master.Endpoint)
+            ? master.Endpoint
+            : null;
     }
 }

@@ -30,7 +30,7 @@ internal static class SentinelHealthEvaluator
         }
 
         var responding = sentinels.Count(report => report.Error is null);
-        if (newest is not null && responding < Math.Max(newest.Master!.Quorum, (sentinels.Count / 2) + 1))
+        if (newest is not null && responding < Math.Max(newest.Master!.IsMuted ? 0 : newest.Master.Quorum, (sentinels.Count / 2) + 1))
         {
             problems.Add($"only {responding} of {sentinels.Count} sentinels are responding, so automatic failover is not possible");
         }
@@ -60,6 +60,8 @@ internal static class SentinelHealthEvaluator
         return report.CurrentMaster != newest!.CurrentMaster
             ? $"{report.Endpoint}: reports {report.CurrentMaster} as the master, but other sentinels report {newest.CurrentMaster}"
             : report.Master.IsDown ? $"{report.Endpoint}: reports that the master {report.CurrentMaster} is down"
+            : (report.Master.IsMuted && !report.IsFailingOver) || report.Master.IsHeld
+                ? $"{report.Endpoint}: automatic failover is suspended for a planned failover or stop"
             : upReplicas < dataNodes - 1 ? $"{report.Endpoint}: sees {upReplicas} of {dataNodes - 1} replicas"
             : upSentinels < sentinels - 1 ? $"{report.Endpoint}: sees {upSentinels} of {sentinels - 1} other sentinels"
             : null;

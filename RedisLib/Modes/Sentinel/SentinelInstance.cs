@@ -16,6 +16,18 @@ namespace RedisLib.Modes.Sentinel;
 /// <param name="Fields">All reported fields, keyed by name.</param>
 internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<string> Flags, IReadOnlyDictionary<string, string> Fields)
 {
+    /// <summary>The quorum of a muted sentinel. It's unreachable, so the sentinel leaves automatic failovers to the others.</summary>
+    public const int MutedQuorum = 1000;
+
+    /// <summary>The down-after-milliseconds value of a held sentinel, which never considers the master down.</summary>
+    public const int HeldMilliseconds = int.MaxValue;
+
+    /// <summary>Gets a value indicating whether the sentinel that reported this master can't change the roles of servers.</summary>
+    public bool IsMuted => Quorum == MutedQuorum;
+
+    /// <summary>Gets a value indicating whether the sentinel that reported this master never considers it down.</summary>
+    public bool IsHeld => Number("down-after-milliseconds") == HeldMilliseconds;
+
     /// <summary>Gets a value indicating whether the instance has been unresponsive for longer than down-after-milliseconds.</summary>
     public bool HasFailed => Flags.Any(flag => flag is "s_down" or "o_down");
 

@@ -1,15 +1,19 @@
 using RedisLib.Administration;
-using RedisLib.Administration.Replication;
 
 namespace RedisLib.Modes.Sentinel;
 
-/// <summary>Implements the Sentinel administration steps: monitoring a master, preferring a replica, and starting a failover.</summary>
+/// <summary>Queries and configures sentinels.</summary>
 internal sealed class SentinelSteps(TopologySpecification specification, AdministeredNodes nodes)
 {
-    /// <summary>
-    /// The replica priority that makes sentinels prefer a replica. The lowest nonzero priority wins, and the server default is 100.
-    /// </summary>
-    private const int PreferredPriority = 1;
+    /// <summary>The name that a muted sentinel uses in place of SLAVEOF. Servers reject the transaction that contains it.</summary>
+    private const string MutedCommand = "MUTED-SLAVEOF";
+
+    public Task<SentinelReport[]> ReadAsync(CancellationToken cancellationToken) =>
+        SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
+
+    public async Task<SentinelReport> ReadAsync(RedisEndpoint sentinel, CancellationToken cancellationToken) =>
+        (await SentinelReport.ReadAsync([nodes[sentinel]], specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken)
+            .ConfigureAwait(false))[0];
 
     /// <summary>Configures a sentinel to monitor the master with the settings from the topology specification.</summary>
     public async Task MonitorAsync(RedisEndpoint sentinel, RedisEndpoint master, CancellationToken cancellationToken)
@@ -26,7 +30,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
                 .ConfigureAwait(false);
         }
 
-        if (current is null || !HasSettings(current))
+        if (current is null || !(current.IsMuted || HasSettings(current)))
         {
             await nodes.RunAsync(sentinel, RedisCommand.Create("SENTINEL", Settings()), cancellationToken).ConfigureAwait(false);
         }
@@ -37,67 +41,40 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         }
     }
 
-    /// <summary>
-    /// Makes the sentinels prefer the specified replica for promotion until the returned object is disposed. Does nothing if no replica is
-    /// specified.
-    /// </summary>
-    public async Task<IAsyncDisposable> PreferAsync(
-        RedisEndpoint sentinel, RedisEndpoint master, RedisEndpoint? requested, CancellationToken cancellationToken)
-    {
-        if (requested is not { } replica)
-        {
-            return new Preference(nodes, null, "");
-        }
+    /// <summary>Prevents a sentinel from changing roles and from starting an automatic failover. It can still vote.</summary>
+    public Task<bool> TryMuteAsync(RedisEndpoint sentinel) => TrySetAsync(
+        sentinel, "quorum", SentinelInstance.MutedQuorum, "rename-command", "SLAVEOF", MutedCommand);
 
-        var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-        _ = ReplicaSelection.Choose(roles, replica);
-        var priority = await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "GET", "replica-priority"), cancellationToken)
+    public Task<bool> TryUnmuteAsync(RedisEndpoint sentinel) =>
+        TrySetAsync(sentinel, "rename-command", "SLAVEOF", "SLAVEOF", "quorum", specification.Quorum);
+
+    /// <summary>Keeps the sentinels from considering the master down. Returns whether too few of them remain to reach the quorum.</summary>
+    public async Task<bool> TryHoldAsync()
+    {
+        var held = await Task.WhenAll(
+            nodes.Sentinels.Select(sentinel => TrySetAsync(sentinel, "down-after-milliseconds", SentinelInstance.HeldMilliseconds)))
             .ConfigureAwait(false);
-        var preference = new Preference(nodes, replica, priority.AsMap()["replica-priority"].AsString());
-        try
-        {
-            await nodes.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "replica-priority", PreferredPriority), cancellationToken)
-                .ConfigureAwait(false);
-            await AdministeredNodes.PollAsync(
-                token => CheckPriorityAsync(sentinel, replica, token),
-                AdministeredNodes.FailoverTimeout,
-                $"failover from {master} to {replica}",
-                cancellationToken).ConfigureAwait(false);
-            return preference;
-        }
-        catch
-        {
-            await preference.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        return held.Count(isHeld => !isHeld) < specification.Quorum;
     }
 
-    /// <summary>
-    /// Tells a sentinel to start a failover, retrying until it finds a suitable replica. The sentinel polls its replicas once per second.
-    /// </summary>
-    /// <exception cref="RedisAdministrationException">
-    /// The sentinel rejected the command or didn't find a suitable replica in time.
-    /// </exception>
-    public Task PromoteAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
+    /// <summary>Releases the held sentinels, and unmutes those that aren't in a failover, where they could promote a replica.</summary>
+    public Task RestoreAsync(IEnumerable<SentinelReport> reports) => Task.WhenAll(reports.Select(async report =>
     {
-        var command = RedisCommand.Create("SENTINEL", "FAILOVER", specification.ServiceName);
-        return AdministeredNodes.PollAsync(
-            async token =>
-            {
-                try
-                {
-                    _ = await nodes.RunAsync(sentinel, command, token).ConfigureAwait(false);
-                    return null;
-                }
-                catch (RedisAdministrationException error) when (error.InnerException is RedisServerException { Code: "NOGOODSLAVE" })
-                {
-                    return error.Message;
-                }
-            },
-            AdministeredNodes.FailoverTimeout,
-            "failover",
-            cancellationToken);
-    }
+        if (report is { Master.IsMuted: true, IsFailingOver: false })
+        {
+            await TryUnmuteAsync(report.Endpoint).ConfigureAwait(false);
+        }
+
+        if (report is { Master.IsHeld: true })
+        {
+            await TrySetAsync(report.Endpoint, "down-after-milliseconds", (long)specification.DownAfter.TotalMilliseconds)
+                .ConfigureAwait(false);
+        }
+    }));
+
+    /// <summary>Sets the interval at which all sentinels send INFO. Versions before Redis 7 keep their default.</summary>
+    public Task SetInfoPeriodAsync(int milliseconds) => Task.WhenAll(nodes.Sentinels.Select(sentinel =>
+        nodes.TrySendAsync(sentinel, RedisCommand.Create("SENTINEL", "DEBUG", "info-period", milliseconds), CancellationToken.None)));
 
     /// <summary>Makes a sentinel forget all replicas and other sentinels. It rediscovers the running ones within seconds.</summary>
     public Task ResetAsync(RedisEndpoint sentinel, CancellationToken cancellationToken) =>
@@ -130,42 +107,16 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// </summary>
     private async Task ResetIfStaleAsync(RedisEndpoint sentinel, CancellationToken cancellationToken)
     {
-        var reports = await SentinelReport.ReadAsync(
-            [nodes[sentinel]], specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken).ConfigureAwait(false);
-        var stale = reports[0].Sentinels.Where(other => other.IsDown && !nodes.Sentinels.Contains(other.Endpoint))
-            .Concat(reports[0].Replicas.Where(replica => replica.IsDown && !nodes.DataNodes.Contains(replica.Endpoint)));
+        var report = await ReadAsync(sentinel, cancellationToken).ConfigureAwait(false);
+        var stale = report.Sentinels.Where(other => other.IsDown && !nodes.Sentinels.Contains(other.Endpoint))
+            .Concat(report.Replicas.Where(replica => replica.IsDown && !nodes.DataNodes.Contains(replica.Endpoint)));
         if (stale.Any())
         {
             await ResetAsync(sentinel, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task<string?> CheckPriorityAsync(RedisEndpoint sentinel, RedisEndpoint replica, CancellationToken cancellationToken)
-    {
-        var reply = await nodes[sentinel].SendAsync(
-            RedisCommand.Create("SENTINEL", "REPLICAS", specification.ServiceName), cancellationToken)
-            .ConfigureAwait(false);
-        var seen = reply.IsError ? null : SentinelInstance.ParseList(reply).FirstOrDefault(instance => instance.Endpoint == replica);
-        return seen?.Number("slave-priority") == PreferredPriority ? null : $"{sentinel} has not seen the new priority of {replica} yet";
-    }
-
-    private sealed class Preference(AdministeredNodes nodes, RedisEndpoint? replica, string priority) : IAsyncDisposable
-    {
-        public async ValueTask DisposeAsync()
-        {
-            if (replica is { } preferred)
-            {
-                try
-                {
-                    var restore = RedisCommand.Create("CONFIG", "SET", "replica-priority", priority);
-                    _ = await nodes.RunAsync(preferred, restore, CancellationToken.None).ConfigureAwait(false);
-                }
-                catch (RedisAdministrationException failure)
-                {
-                    // Log the error instead of throwing, so that it doesn't fail a completed failover or hide the cause of a failed one.
-                    nodes.Logger.PriorityNotRestored(preferred, failure.Message);
-                }
-            }
-        }
-    }
+    private async Task<bool> TrySetAsync(RedisEndpoint sentinel, params RedisArgument[] settings) => await nodes.TrySendAsync(
+        sentinel, RedisCommand.Create("SENTINEL", ["SET", specification.ServiceName, .. settings]), CancellationToken.None)
+        .ConfigureAwait(false) is not null;
 }

@@ -67,6 +67,28 @@ public sealed class ClusterAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_failover_reports_possible_loss_if_the_replica_is_promoted_without_the_last_write()
+    {
+        await using var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 60000");
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        await using var replica = new NodeConnection(new() { Endpoint = servers.DataNodes[3].Endpoint });
+        await using var master = new NodeConnection(new() { Endpoint = (await FindMasterAsync(servers, replica)).Endpoint });
+        await master.WaitUntilConnectedAsync();
+
+        // The paused replica doesn't apply the write, so the failover waits until the replica is promoted without it.
+        await replica.ExecuteAsync(RedisCommand.Create("CLIENT", "PAUSE", 60_000, "WRITE"));
+        await master.ExecuteAsync(RedisCommand.Create("FUNCTION", "FLUSH"));
+        var failover = administrator.FailOverAsync(replica.Endpoint, CancellationToken.None);
+        await Eventually.Is(() => servers.DataNodes[3].Log.Contains("for paused master", StringComparison.Ordinal));
+        await replica.ExecuteAsync(RedisCommand.Create("CLUSTER", "FAILOVER", "TAKEOVER"));
+        await replica.ExecuteAsync(RedisCommand.Create("CLIENT", "UNPAUSE"));
+
+        Assert.True((await failover).MayHaveLostWrites);
+    }
+
+    [Fact]
     public async Task A_failover_reports_possible_loss_if_the_master_never_responds()
     {
         await using var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 5000");

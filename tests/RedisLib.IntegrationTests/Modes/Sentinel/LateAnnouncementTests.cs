@@ -4,29 +4,10 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.Sentinel;
 
-/// <summary>Verifies that a manual failover is safe if the leading sentinel is late to announce the replica that it promoted.</summary>
+/// <summary>Verifies that clients wait if the leading sentinel is late to announce the replica that it promoted.</summary>
 /// <remarks>The tests delay a sentinel by renaming one of the commands that it sends to <c>PING</c>.</remarks>
 public sealed class LateAnnouncementTests
 {
-    /// <summary>How late the announcement is. In this time, the other sentinels see the replica's new role at least twice.</summary>
-    private const int DelayMilliseconds = 2500;
-
-    [Fact]
-    public async Task The_other_sentinels_do_not_demote_the_promoted_replica()
-    {
-        await using var topology = await CreateTopologyAsync();
-        var failover = topology.Administrator.FailOverAsync(null, CancellationToken.None);
-        var (leader, promoted) = await PromoteAsync(topology, blockedCommand: "INFO");
-        var others = topology.Servers.Sentinels.Where(sentinel => sentinel != leader).ToList();
-
-        await Eventually.Is(async () => (await ReadAsync(others[0])).Replicas.Any(replica => replica.Endpoint == promoted
-            && replica.Fields["role-reported"] == "master" && replica.Number("role-reported-time") > DelayMilliseconds));
-        await ConfigureAsync(topology, [leader], "rename-command", "SLAVEOF", "SLAVEOF", "rename-command", "INFO", "INFO");
-
-        Assert.Equal(promoted, (await failover).NewMaster);
-        Assert.All(others, other => Assert.DoesNotContain($"+convert-to-slave slave {promoted} ", other.Log, StringComparison.Ordinal));
-    }
-
     // Without INFO, the leading sentinel doesn't see the promotion. Without PUBLISH, it announces the new master only to clients.
     [Theory]
     [InlineData("INFO")]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
+using RedisLib.Administration.Replication;
 using RedisLib.Connections;
 using RedisLib.Modes.Sentinel;
 using TestServers;
@@ -39,6 +40,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_failover_waits_for_one_that_is_in_progress()
     {
         await using var servers = await SentinelServers.StartAsync();
@@ -137,76 +139,82 @@ public sealed class SentinelAdministratorTests
             "min-replicas-to-write"].AsString());
     }
 
-    [Fact]
-    public async Task A_master_accepts_writes_again_if_the_sentinel_leading_the_failover_dies()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failover_completes_if_the_leading_sentinel_dies_or_stalls(bool stalls)
     {
         await using var servers = await SentinelServers.StartAsync();
-        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
-        await using var remaining = new PendingFences();
-        await using (var administrator = TopologyAdministrator.Create(servers.Specification))
+        var leader = servers.Sentinels[0];
+        var fault = Task.CompletedTask;
+        await using var administrator = TopologyAdministrator.Create(servers.Specification with
         {
-            await administrator.FormAsync(CancellationToken.None);
-        }
-
-        await using var master = new NodeConnection(new() { Endpoint = servers.DataNodes[0].Endpoint });
-        await master.WaitUntilConnectedAsync();
-        var fence = await WriteFence.SetAsync(
-            nodes,
-            servers.DataNodes[0].Endpoint,
-            token => ReadSentinelsAsync(nodes, token),
-            servers.Sentinels[0].Endpoint,
-            remaining,
-            Eventually.DefaultDeadline,
-            CancellationToken.None);
-        Assert.Equal("NOREPLICAS", (await master.SendAsync(RedisCommand.Create("SET", "key", "value"))).ErrorCode);
-        await servers.Sentinels[0].KillAsync();
-
-        await fence.DisposeAsync();
-
-        Assert.Equal("OK", (await master.ExecuteAsync(RedisCommand.Create("SET", "key", "value"))).AsString());
-    }
-
-    [Fact]
-    [Trait("Duration", "Long")]
-    public async Task A_leftover_write_fence_is_removed_once_the_old_master_responds_as_a_replica()
-    {
-        await using var servers = await SentinelServers.StartAsync();
-        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
-        await using var administrator = new SentinelAdministrator(servers.Specification, nodes) { Timeout = TimeSpan.FromSeconds(3) };
-        await administrator.FormAsync(CancellationToken.None);
-        var failover = administrator.FailOverAsync(null, CancellationToken.None);
-        await Eventually.Is(async () => (await ReadSentinelsAsync(nodes, CancellationToken.None)).Any(report => report.IsFailingOver));
-        servers.DataNodes[0].Pause();
-        await Assert.ThrowsAsync<RedisAdministrationException>(() => failover);
-
-        servers.DataNodes[0].Resume();
-        await using var old = new NodeConnection(new() { Endpoint = servers.DataNodes[0].Endpoint });
-        await old.WaitUntilConnectedAsync();
-
-        await Eventually.Is(async () =>
-        {
-            _ = await administrator.DescribeAsync(CancellationToken.None);
-            var setting = await old.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", "min-replicas-to-write"));
-            return setting.AsMap()["min-replicas-to-write"].AsString() == "0";
+            SavePromotionIntent = _ => fault = stalls ? Task.Run(leader.Pause) : leader.KillAsync(),
         });
+        await administrator.FormAsync(CancellationToken.None);
+
+        var result = await administrator.FailOverAsync(null, CancellationToken.None);
+
+        await fault;
+        Assert.False(result.MayHaveLostWrites);
+        Assert.Contains("+failover-state-wait-promotion", leader.Log, StringComparison.Ordinal);
+        var description = await administrator.DescribeAsync(CancellationToken.None);
+        Assert.Equal([result.NewMaster], description.Masters);
+        Assert.Equal(2, description.Nodes.Count(node => node.Role == NodeRole.Sentinel && node.MasterEndpoint == result.NewMaster));
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
-    public async Task Restoring_replica_priorities_does_not_throw_if_the_preferred_replica_is_dead()
+    public async Task A_sentinel_announces_the_failover_but_changes_no_role_and_keeps_its_intervals()
+    {
+        await using var servers = await SentinelServers.StartAsync(replicas: 1);
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await using var administrator = new SentinelAdministrator(servers.Specification, nodes);
+        foreach (var sentinel in nodes.Sentinels)
+        {
+            await nodes[sentinel].WaitUntilConnectedAsync();
+            await nodes[sentinel].ExecuteAsync(RedisCommand.Create("ACL", "SETUSER", "default", "-sentinel|debug"));
+        }
+
+        await administrator.FormAsync(CancellationToken.None);
+        var result = await administrator.FailOverAsync(null, CancellationToken.None);
+
+        Assert.Contains("+promoted-slave", servers.Sentinels[0].Log, StringComparison.Ordinal);
+        var commands = (await nodes[result.OldMaster].ExecuteAsync(RedisCommand.Create("INFO", "commandstats"))).AsString();
+        Assert.Contains("cmdstat_failover:calls=1,", commands, StringComparison.Ordinal);
+        Assert.Empty((await nodes[nodes.Sentinels[0]].ExecuteAsync(RedisCommand.Create("ACL", "LOG"))).AsArray());
+    }
+
+    [Fact]
+    public async Task Forming_again_finishes_a_failover_whose_caller_exited()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
-        await using (var administrator = TopologyAdministrator.Create(servers.Specification))
-        {
-            await administrator.FormAsync(CancellationToken.None);
-        }
+        await using var administrator = new SentinelAdministrator(servers.Specification, nodes);
+        await administrator.FormAsync(CancellationToken.None);
+        var (old, successor) = (nodes.DataNodes[0], nodes.DataNodes[1]);
+        await ReplicaPriorities.PreferAsync(nodes, await nodes.ReadPrioritiesAsync(CancellationToken.None), successor);
+        Assert.True(await new SentinelSteps(servers.Specification, nodes).TryMuteAsync(nodes.Sentinels[0]));
+        Assert.True(await new Handover(servers.Specification, nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
 
-        var preference = await new SentinelSteps(servers.Specification, nodes).PreferAsync(
-            servers.Sentinels[0].Endpoint, servers.DataNodes[0].Endpoint, servers.DataNodes[1].Endpoint, CancellationToken.None);
-        await servers.DataNodes[1].KillAsync();
+        await administrator.FormAsync(CancellationToken.None);
 
-        await preference.DisposeAsync();
+        Assert.All(await ReadSentinelsAsync(nodes, CancellationToken.None), report =>
+            Assert.Equal((successor, 2), (report.CurrentMaster!.Value, report.Master!.Quorum)));
+        Assert.All((await nodes.ReadPrioritiesAsync(CancellationToken.None)).Values, priority => Assert.Equal(100, priority));
+    }
+
+    [Fact]
+    public async Task A_replica_that_the_sentinels_would_not_select_is_promoted_on_request()
+    {
+        await using var servers = await SentinelServers.StartAsync(replicas: 1, configLines: ["replica-priority 0"]);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        var requested = servers.DataNodes[1].Endpoint;
+
+        var result = await administrator.FailOverAsync(requested, CancellationToken.None);
+
+        Assert.Equal(new FailoverResult(servers.DataNodes[0].Endpoint, requested), result);
+        Assert.Equal(TopologyHealth.Healthy, (await administrator.DescribeAsync(CancellationToken.None)).Health);
     }
 
     [Theory]

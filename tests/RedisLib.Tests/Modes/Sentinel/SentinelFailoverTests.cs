@@ -44,45 +44,15 @@ public sealed class SentinelFailoverTests
     }
 
     [Fact]
-    public void Writes_resume_if_the_sentinels_keep_the_master() =>
-        Assert.True(MayTakeWritesAgain(Master(1), SentinelAt(7, 1, [2], [8]), SentinelAt(8, 1, [2], [7])));
-
-    [Fact]
-    public void Writes_are_unpaused_once_the_old_master_is_a_replica() =>
-        Assert.True(MayTakeWritesAgain(Replica(1, of: 2), UnresponsiveSentinel(7), SentinelAt(8, 1, [2], [7])));
-
-    [Fact]
-    public void Writes_stay_paused_while_a_failover_is_in_progress() =>
-        Assert.False(MayTakeWritesAgain(
-            Master(1), SentinelAt(7, 1, [2], [8], masterFlags: "master,failover_in_progress"), SentinelAt(8, 1, [2], [7])));
-
-    [Fact]
-    public void Writes_stay_paused_on_a_replaced_master_until_it_is_demoted() =>
-        Assert.False(MayTakeWritesAgain(Master(1), SentinelAt(7, 2, [1], [8], epoch: 1), SentinelAt(8, 1, [2], [7])));
-
-    [Fact]
-    public void Writes_stay_paused_if_the_failover_state_is_unknown()
+    public void A_master_is_unannounced_only_if_the_one_that_the_sentinels_name_replicates_it()
     {
-        Assert.False(MayTakeWritesAgain(Master(1), UnresponsiveSentinel(7), SentinelAt(8, 1, [2], [7])));
-        Assert.False(MayTakeWritesAgain(UnresponsiveNode(1), SentinelAt(7, 1, [2], [8]), SentinelAt(8, 1, [2], [7])));
-    }
+        SentinelReport[] sentinels = [SentinelAt(7, 1, [2], [8]), SentinelAt(8, 1, [2], [7])];
 
-    [Fact]
-    public void Writes_resume_if_the_failover_leader_has_exited_and_all_other_sentinels_keep_the_master()
-    {
-        Assert.True(MayTakeWritesWithoutLeader(SentinelAt(8, 1, [2], [7]), SentinelAt(9, 1, [2], [7])));
-        Assert.False(MayTakeWritesWithoutLeader(SentinelAt(8, 1, [2], [7]), UnresponsiveSentinel(9)));
-        Assert.False(MayTakeWritesWithoutLeader(SentinelAt(8, 1, [2], [7]), SentinelAt(9, 2, [1], [7], epoch: 1)));
-        Assert.False(MayTakeWritesWithoutLeader());
+        Assert.Equal(At(2), SentinelFailover.FindUnannouncedMaster([Replica(1, of: 2), Master(2, 1)], sentinels));
+        Assert.Null(SentinelFailover.FindUnannouncedMaster([UnresponsiveNode(1), Master(2)], sentinels));
+        Assert.Null(SentinelFailover.FindUnannouncedMaster([Master(1), Master(2)], sentinels));
     }
-
-    private static bool MayTakeWritesWithoutLeader(params SentinelReport[] others) =>
-        SentinelFailover.CanRemoveFence(At(1), Master(1).Role, [UnresponsiveSentinel(7), .. others], leader: At(7), hasLeaderExited: true);
 
     private static string? GetFailoverError(DataNodeReport[] roles) => SentinelFailover.GetPendingReason(
         At(1), TopologyHealth.Unhealthy, roles, [SentinelAt(7, 2, [1], [8], epoch: 1), SentinelAt(8, 2, [1], [7], epoch: 1)]);
-
-    /// <summary>Returns whether master 1 may accept writes again after sentinel 7 was told to fail it over.</summary>
-    private static bool MayTakeWritesAgain(DataNodeReport master, params SentinelReport[] sentinels) =>
-        SentinelFailover.CanRemoveFence(At(1), master.Role, sentinels, leader: At(7));
 }
