@@ -129,6 +129,25 @@ internal static partial class HostingLog
     [LoggerMessage(48, LogLevel.Warning, "{Topology}: {Warning}")]
     public static partial void ResizeWarning(ILogger logger, string topology, string warning);
 
+    [LoggerMessage(63, LogLevel.Warning, "{Topology}: {Primary} stops without a successor, and isn't replaced until it's back: {Reason}")]
+    public static partial void NotHandedOver(ILogger logger, string topology, string primary, string reason);
+
+    [LoggerMessage(64, LogLevel.Warning, "{Topology} is {Wait}")]
+    public static partial void WaitingForPrimary(ILogger logger, string topology, string wait);
+
+    [LoggerMessage(
+        65,
+        LogLevel.Warning,
+        "{Topology}: {Primary} has lost its data, and won't start until its replica {Replica} responds. "
+        + "Resume that replica, or run 'kill' on it to give up its copy.")]
+    public static partial void WaitingForReplica(ILogger logger, string topology, string primary, string replica);
+
+    [LoggerMessage(
+        66,
+        LogLevel.Warning,
+        "{Topology}: promoted {Replica} because the WithAvailabilityAfter wait is over. Writes that only {Primary} had are lost.")]
+    public static partial void PromotedAfterWait(ILogger logger, string topology, string replica, string primary);
+
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);
 

@@ -33,6 +33,11 @@ internal static class TopologyStartup
         topology.Resource.NodesInModel?.Starting = async (node, cancellationToken) =>
         {
             await controller.StartGate.PassAsync(cancellationToken).ConfigureAwait(false);
+            if (plan.Nodes.Contains(node))
+            {
+                GracefulStop.Intercept(node, controller);
+            }
+
             if (node is RedisNodeProcessResource)
             {
                 await controller.PrepareProcessAsync(node, cancellationToken).ConfigureAwait(false);

@@ -76,6 +76,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets how long a primary must be unresponsive before Redis starts a failover, or null if Redis doesn't start one.</summary>
     internal virtual TimeSpan? FailureDetectionTime => null;
 
+    /// <summary>Gets the setting that keeps an automatic failover from promoting a node, or null if there is none.</summary>
+    internal virtual PromotionSetting? PromotionSetting => null;
+
     /// <summary>Gets a value indicating whether a repair is delayed to give the servers time to recover on their own.</summary>
     internal virtual bool IsSelfHealing => true;
 

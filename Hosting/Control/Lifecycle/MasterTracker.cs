@@ -19,6 +19,14 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
     private int? _containerFormat = plan.SavedState?.ContainerFormat;
     private bool _saveFailureLogged;
 
+    /// <summary>Protects the state against a promotion that is recorded during an observation, and serializes the saves.</summary>
+    private readonly Lock _gate = new();
+    private long? _supersededEpoch = plan.SavedState?.SupersededEpoch;
+
+    /// <summary>The node that is being promoted. It counts as the master until an observation shows the outcome.</summary>
+    private volatile string? _successor;
+    private bool _isPromoting;
+
     /// <summary>
     /// Gets or sets the primary that persistent nodes reported when this run started. It can be more recent than the saved state.
     /// </summary>
@@ -37,7 +45,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
                 return null;
             }
 
-            var known = _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
+            var known = _successor ?? _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
             return plan.Members.Any(node => node.Name == known) ? known : plan.Members[0].Name;
         }
     }
@@ -83,20 +91,64 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
 
         if (!plan.Resource.PersistsRoles)
         {
-            _state = _state.Update(description, names, time.GetElapsedTime(_start));
+            Update(description, names);
         }
 
         return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
     }
 
+    /// <summary>Saves the node that is about to be promoted, so that the next run starts from it if the AppHost is killed.</summary>
+    /// <param name="successor">The name of the node, or null if the promotion was abandoned.</param>
+    /// <param name="epoch">The sentinels' configuration epoch, or 0.</param>
+    public void BeginPromotion(string? successor, long epoch)
+    {
+        lock (_gate)
+        {
+            (_successor, _isPromoting) = (successor, true);
+            _supersededEpoch = epoch > 0 ? epoch : _supersededEpoch;
+            Save();
+        }
+    }
+
+    /// <summary>Records that the attempt to promote a node is over, so that the next master to be observed is its outcome.</summary>
+    public void EndPromotion()
+    {
+        lock (_gate)
+        {
+            _isPromoting = false;
+        }
+    }
+
     /// <summary>Saves the state for the next run if the data is persistent. A failure is logged, and the next call retries.</summary>
     public void Save()
     {
-        if (!plan.Directory.IsPersistent)
+        if (plan.Directory.IsPersistent)
         {
-            return;
+            lock (_gate)
+            {
+                Write();
+            }
         }
+    }
 
+    private void Update(TopologyDescription observed, IReadOnlyDictionary<RedisEndpoint, string> names)
+    {
+        lock (_gate)
+        {
+            if (_successor is not null && (_isPromoting || observed.Masters is not [_]))
+            {
+                return;
+            }
+
+            // The epochs of an earlier run no longer apply, because new sentinels start at 0.
+            _supersededEpoch = _state.Master is null ? null : _supersededEpoch;
+            _state = _state.Update(observed, names, time.GetElapsedTime(_start));
+            _successor = null;
+        }
+    }
+
+    private void Write()
+    {
         try
         {
             plan.Directory.WriteState(new PersistedState(
@@ -107,7 +159,8 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
                 Master,
                 Sorted(_state.InSync))
             {
-                Current = Sorted(_state.Current),
+                Current = Sorted(_successor is { } successor ? _state.Current.Add(successor) : _state.Current),
+                SupersededEpoch = _supersededEpoch,
                 Members = plan.Membership.Members,
                 Departures = plan.Membership.RemovalCounts,
                 Declared = plan.Shape.Size,

@@ -23,6 +23,12 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private readonly ConcurrentDictionary<string, bool> _startedSentinels = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// Gets or sets a value indicating whether a starting node must not be promoted until the AppHost allows it. This isn't needed before
+    /// the topology is formed, because nothing fails over until then.
+    /// </summary>
+    public bool StartsClosed { get; set; }
+
     /// <summary>Writes the configuration and TLS files of a process node.</summary>
     /// <param name="node">The node that is about to start.</param>
     /// <param name="master">The name of the master that the node should replicate at startup, or null.</param>
@@ -50,7 +56,10 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     /// <summary>Generates the contents of a node's configuration file.</summary>
     /// <exception cref="DistributedApplicationException">A password can't be used in a connection string.</exception>
-    public async Task<string> BuildConfigurationAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
+    public Task<string> BuildConfigurationAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken) =>
+        BuildAsync(node, master, StartsClosed && !plan.DrillServers.Contains(node), cancellationToken);
+
+    private async Task<string> BuildAsync(IRedisNodeResource node, string? master, bool isClosed, CancellationToken cancellationToken)
     {
         var configuration = new NodeConfiguration
         {
@@ -80,6 +89,11 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
                 ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
                 : plan.Resource.Settings.GetExtraLines(),
         };
+        if (isClosed && plan.Resource.PromotionSetting is { } setting)
+        {
+            configuration = configuration with { Extra = [.. configuration.Extra, new(setting.Name, setting.Closed)] };
+        }
+
         return plan.DrillServers.Contains(node)
             ? configuration.BuildDrillServerConfig()
             : plan.Resource.BuildConfiguration(node, configuration);
@@ -88,7 +102,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
     /// <summary>Computes a hash of a node's configuration, routes and TLS files, excluding its replication role.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var text = await BuildConfigurationAsync(node, master: null, cancellationToken).ConfigureAwait(false);
+        var text = await BuildAsync(node, master: null, isClosed: false, cancellationToken).ConfigureAwait(false);
         text += plan.HasForwarder ? ForwarderRoutes.ForNode(plan, node).ToText() : string.Empty;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(plan.TlsFiles.Values))));
     }

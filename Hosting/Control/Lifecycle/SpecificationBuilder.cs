@@ -19,6 +19,7 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
             DataNodes = GetDataNodes(),
             LastInSync = GetEndpoints(plan.SavedState?.InSync ?? []),
             LastCurrent = plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
+            SavePromotionIntent = plan.Directory.IsPersistent ? SaveIntent : null,
             Sentinels = [.. plan.Sentinels.Select(ToTopologyNode)],
             Tls = plan.Tls?.Client,
             ConnectTo = configurator.GetDirectEndpoints(),
@@ -34,6 +35,9 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
     /// <summary>Returns the endpoints of the named data nodes, ignoring names that are no longer in the topology.</summary>
     private IReadOnlyList<RedisEndpoint> GetEndpoints(IReadOnlyList<string> names) =>
         [.. plan.DataNodes.Where(node => names.Contains(node.Name)).Select(node => configurator.GetAddress(node).Endpoint)];
+
+    private void SaveIntent(PromotionIntent? intent) => masterTracker.BeginPromotion(
+        plan.DataNodes.FirstOrDefault(node => configurator.GetAddress(node).Endpoint == intent?.NewMaster)?.Name, intent?.Epoch ?? 0);
 
     private TopologyNode ToTopologyNode(IRedisNodeResource node)
     {

@@ -50,6 +50,7 @@ internal sealed partial class TopologyController
         }
 
         _plan.Membership.Join(node.Name);
+        await ReplaceIfDataIsLostAsync(node, cancellationToken).ConfigureAwait(false);
         await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
         if (!_plan.Resource.PersistsRoles && Description is not null)
         {

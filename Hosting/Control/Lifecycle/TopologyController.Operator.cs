@@ -14,23 +14,36 @@ internal sealed partial class TopologyController
     {
         var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
         await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
+        replica = await AvoidUnsavedAsync(replica, cancellationToken).ConfigureAwait(false);
         return await ChangeMasterAsync<ITopologyAdministrator>(
             administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Promotes a replica without the cooperation of the master, which can be partitioned, paused or stopped. A master that is still
-    /// running remains a second master until <see cref="DemoteAsync"/> is called.
+    /// running remains a second master until <see cref="DemoteAsync"/> is called. With automatic failover, the master must be down.
     /// </summary>
     /// <param name="node">The name of the replica to promote, or null to promote the most up-to-date one.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
-    /// <exception cref="RedisException">The topology fails over automatically, or the promotion failed.</exception>
+    /// <exception cref="RedisException">The topology is a Raft group, or the promotion failed.</exception>
     public async Task<FailoverResult> ForceFailOverAsync(string? node, CancellationToken cancellationToken)
     {
-        ThrowIfAutomatic();
         var replica = node is null ? (RedisEndpoint?)null : GetDataNodeEndpoint(node);
-        return await ChangeMasterAsync<IReplicationAdministrator>(
-            administrator => administrator.ForceFailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
+        var missing = _plan.Resource.NeedsOperator ? _guard.GetAwaitedPrimaries(observed) : _guard.GetMissingPrimaries(observed);
+        var candidates = missing.SelectMany(primary => _guard.GetReplicas(observed, primary)).ToList();
+        replica ??= candidates is [var best, ..] ? best : null;
+        if (_plan.Resource.NeedsOperator)
+        {
+            return await ChangeMasterAsync<IReplicationAdministrator>(
+                administrator => administrator.ForceFailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+
+        return _guard.IsEnabled && replica is { } chosen && candidates.Contains(chosen)
+            ? await ChangeMasterAsync<IRecoveryAdministrator>(
+                administrator => administrator.PromoteAsync(chosen, cancellationToken), cancellationToken).ConfigureAwait(false)
+            : throw new RedisAdministrationException(
+                $"{_plan.Name} fails over automatically, so only a running replica of a master that is down can be promoted by force.");
     }
 
     /// <summary>
@@ -59,8 +72,46 @@ internal sealed partial class TopologyController
         ThrowIfRetired();
         FailoverResult? result = null;
         await ChangeWithClientsPausedAsync<TAdministrator>(
-            async administrator => result = await change(administrator).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+            async administrator => result = await RunPromotionAsync(() => change(administrator)).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
         return result!;
+    }
+
+    private async Task<FailoverResult> RunPromotionAsync(Func<Task<FailoverResult>> promote)
+    {
+        try
+        {
+            return await promote().ConfigureAwait(false);
+        }
+        finally
+        {
+            _masterTracker.EndPromotion();
+        }
+    }
+
+    /// <summary>
+    /// Returns the replica to promote, or null to let the administrator choose. A replica that hasn't saved its data is avoided, because
+    /// after a crash it would restart from an older file and overwrite the other nodes.
+    /// </summary>
+    /// <exception cref="RedisException">The requested replica, or every replica, hasn't saved its data.</exception>
+    private async Task<RedisEndpoint?> AvoidUnsavedAsync(RedisEndpoint? requested, CancellationToken cancellationToken)
+    {
+        async Task<ILookup<bool, RedisEndpoint>> GroupBySavedAsync() => (await PollAsync(cancellationToken).ConfigureAwait(false)).Replicas
+            .Where(replica => (requested ?? replica) == replica && _guard[replica].HasSynchronized)
+            .OrderByDescending(replica => _guard[replica].Offset)
+            .ToLookup(replica => _guard[replica].IsSaved);
+
+        if (!_guard.IsEnabled || (await GroupBySavedAsync().ConfigureAwait(false))[false].ToList() is not [_, ..] unsaved)
+        {
+            return requested;
+        }
+
+        await WaitUntilSavedAsync(unsaved, cancellationToken).ConfigureAwait(false);
+        var isSaved = await GroupBySavedAsync().ConfigureAwait(false);
+        return !isSaved[false].Any() ? requested
+            : isSaved[true].Any() ? isSaved[true].First()
+            : throw new RedisAdministrationException(
+                $"{isSaved[false].First()} can't be promoted until it has saved its data. Try again when it's healthy.");
     }
 
     private Task ChangeWithClientsPausedAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
@@ -90,7 +141,7 @@ internal sealed partial class TopologyController
         if (!_plan.Resource.NeedsOperator)
         {
             throw new RedisAdministrationException(
-                $"Only a master-replica topology supports forced promotion and demotion, and {_plan.Name} isn't one.");
+                $"Only a master-replica topology supports demotion, and {_plan.Name} isn't one.");
         }
     }
 

@@ -62,6 +62,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             MasterQuery = plan.Resource.MasterQuery,
         };
+        _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
+        Observer.Inspect = _guard.InspectAsync;
         _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
         {
             RepairSuspension = RepairSuspension,
@@ -108,7 +110,9 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _relay?.Dispose();
         _faultRelay?.Dispose();
         _watcher.Dispose();
+        _stopLock.Dispose();
         await Observer.DisposeAsync().ConfigureAwait(false);
+        _guard.Dispose();
         TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
         foreach (var directory in Directories)
         {
@@ -166,11 +170,13 @@ internal sealed partial class TopologyController : IAsyncDisposable
         }
 
         _dashboard.SetEndpoints(_plan.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
-        if (_plan is { IsPersistent: true, SavedState: not null } && !_plan.Resource.PersistsRoles)
+        if (_plan.SavedState is not null && !_plan.Resource.PersistsRoles)
         {
-            var specification = await _specifications.BuildAsync(cancellationToken).ConfigureAwait(false);
-            var master = await UnattendedFailover.FindPrimaryAsync(_plan, specification, cancellationToken).ConfigureAwait(false);
-            _masterTracker.MasterAtStart = master is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : null;
+            var running = _plan.IsPersistent
+                ? await UnattendedFailover.QueryAsync(_specifications, cancellationToken).ConfigureAwait(false)
+                : null;
+            _masterTracker.MasterAtStart =
+                running is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : UnattendedFailover.ReadSentinelFiles(_plan);
         }
 
         var (eventing, services) = (initialized.Eventing, initialized.Services);
@@ -200,6 +206,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
         await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
+        _configurator.StartsClosed = true;
+        await WaitUntilSavedAsync(_specifications.GetDataNodes().Select(node => node.Endpoint), cancellationToken).ConfigureAwait(false);
     }
 
     private Task WatchAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
@@ -207,6 +215,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard.Stopped = stopped => initialized.Eventing
             .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
         return Task.WhenAll(
+            WatchMissingPrimariesAsync(cancellationToken),
             _watcher.RunAsync(cancellationToken),
             TopologyMetrics.SendAsync(_plan.Resource, _services, () => Observer.Statistics, GetName, _logger, cancellationToken));
     }

@@ -30,7 +30,7 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     /// <summary>Requests the sections that any consumer needs. A server ignores the sections that it doesn't have.</summary>
     private static readonly RedisCommand InfoCommand =
-        RedisCommand.Create("INFO", "clients", "memory", "persistence", "stats", "replication", "keyspace", "raft", "sentinel");
+        RedisCommand.Create("INFO", "server", "clients", "memory", "persistence", "stats", "replication", "keyspace", "raft", "sentinel");
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<RedisEndpoint, SharedPoll<NodeSnapshot>> _nodes = new();
@@ -54,6 +54,9 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     /// <summary>Gets the command that is sent to each master in addition to <c>INFO</c>, or null.</summary>
     public RedisCommand? MasterQuery { get; init; }
+
+    /// <summary>Gets or sets a function that acts on each description before it's published, and can add problems to it.</summary>
+    public Func<TopologyDescription, Task<TopologyDescription>> Inspect { get; set; } = Task.FromResult;
 
     /// <summary>Gets the latest description, or null before the first poll, which the watcher makes once the topology is formed.</summary>
     public TopologyDescription? Description => _description.Latest;
@@ -146,9 +149,12 @@ internal sealed class TopologyObserver : IAsyncDisposable
         var now = await Administrator.DescribeAsync(CancellationToken.None).ConfigureAwait(false);
 
         // Ask again if a node has just stopped responding, because a healthy node can miss the half-second timeout on a busy machine.
-        return Description is { } before && NodeStatus.GetUnresponsiveNodes(now).Except(NodeStatus.GetUnresponsiveNodes(before)).Any()
-            ? await Administrator.DescribeAsync(CancellationToken.None).ConfigureAwait(false)
-            : now;
+        if (Description is { } before && NodeStatus.GetUnresponsiveNodes(now).Except(NodeStatus.GetUnresponsiveNodes(before)).Any())
+        {
+            now = await Administrator.DescribeAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return await Inspect(now).ConfigureAwait(false);
     }
 
     private async Task<TopologyStatistics> ReadStatisticsAsync()

@@ -5,7 +5,7 @@ using RedisTopologies.Hosting.Control.Status;
 
 namespace RedisTopologies.Hosting.Dashboard.Commands;
 
-/// <summary>Adds the commands with which an operator replaces a partitioned master in a topology that has no automatic failover.</summary>
+/// <summary>Adds the commands with which an operator replaces a master that no automatic failover will replace.</summary>
 internal static class OperatorCommands
 {
     public const string ForceFailOver = "force-fail-over";
@@ -20,9 +20,11 @@ internal static class OperatorCommands
 
         builder.AddCommand(ForceFailOver, "Force failover", context => ForceFailOverAsync(context, topology), new CommandOptions
         {
-            Description = "Promotes a replica without involving the master. Use it when the master is partitioned or isn't responding.",
-            ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost, "
-                + "and so will all writes that the old master accepts until you demote it.",
+            Description = topology.Resource.NeedsOperator
+                ? "Promotes a replica without involving the master. Use it when the master is partitioned or isn't responding."
+                : "Promotes a replica in place of a master that is down, even if the replica may be outdated.",
+            ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost"
+                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old master accepts until you demote it." : "."),
             IconName = "Warning",
             Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
             UpdateState = TopologyCommands.WhenRunning,
@@ -58,8 +60,10 @@ internal static class OperatorCommands
             var result = await controller.ForceFailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
             return CommandResults.Success(
-                $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated. If {before} is still running, it "
-                + $"accepts writes as a second master until you run '{Demote}' on it.");
+                $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated."
+                + (topology.Resource.NeedsOperator
+                    ? $" If {before} is still running, it accepts writes as a second master until you run '{Demote}' on it."
+                    : string.Empty));
         }
         catch (RedisException exception)
         {

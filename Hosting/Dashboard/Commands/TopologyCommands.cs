@@ -73,7 +73,7 @@ internal static class TopologyCommands
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
             var roleName = topology.Resource.RoleNames.Master;
             var loss = result.MayHaveLostWrites
-                ? $"Any writes that {before} acknowledged but hadn't replicated to {now} before it stopped were lost"
+                ? $"Any writes that {before} acknowledged but hadn't replicated to {now} were lost"
                 : "No writes were lost";
             return CommandResults.Success($"{now} is now the {roleName}. {loss}.", $"""
                 | | node | address |

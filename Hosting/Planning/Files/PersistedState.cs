@@ -36,6 +36,13 @@ internal sealed record PersistedState(
     /// </summary>
     public IReadOnlyList<string> Current { get; init; } = [];
 
+    /// <summary>
+    /// Gets the sentinels' configuration epoch when the AppHost last promoted a node, or null. A sentinel's file is newer than
+    /// <see cref="Master"/> only if it has a higher epoch.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? SupersededEpoch { get; init; }
+
     /// <summary>Gets the names of the nodes that were part of the topology. Empty if unknown.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 

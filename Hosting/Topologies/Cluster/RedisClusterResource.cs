@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using RedisTopologies.Hosting.Model.Configuration;
@@ -36,6 +37,12 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal override bool IsResizable => masters > 1;
 
     internal override TimeSpan? FailureDetectionTime => Settings.ClusterNodeTimeout;
+
+    internal override PromotionSetting? PromotionSetting =>
+        PromotionSetting.Create(Settings, "cluster-replica-no-failover", closed: "yes", defaultValue: "no");
+
+    void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
+        OperatorCommands.AddToTopology(builder, topology);
 
     internal override int ReplicasForFailover => Math.Min(1, replicasPerMaster);
 

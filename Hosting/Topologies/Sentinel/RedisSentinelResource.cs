@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using RedisTopologies.Hosting.Model.Configuration;
@@ -39,6 +40,12 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     internal override bool DemotesSecondMaster => true;
 
     internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
+
+    internal override PromotionSetting? PromotionSetting =>
+        PromotionSetting.Create(Settings, "replica-priority", closed: "0", defaultValue: "100");
+
+    void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
+        OperatorCommands.AddToTopology(builder, topology);
 
     internal override int ReplicasForFailover => 1;
 

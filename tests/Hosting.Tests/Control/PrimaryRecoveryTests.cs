@@ -1,0 +1,181 @@
+using RedisLib;
+using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Dashboard.Commands;
+using RedisTopologies.Hosting.Planning.Files;
+using TestServers;
+
+namespace Hosting.Tests.Control;
+
+/// <summary>Tests that a node becomes the primary only if it has the latest writes, or if their loss has been accepted.</summary>
+[Trait("Duration", "Long")]
+public sealed class PrimaryRecoveryTests
+{
+    /// <summary>A key that belongs to the first primary of a cluster.</summary>
+    private const string Key = "{bbb}key";
+    private const string Primary = "cache-1";
+
+    [Theory]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task A_stale_replica_that_starts_first_waits_for_the_primary_or_an_operator(RedisMode mode)
+    {
+        await using var application = await StartAsync(mode);
+        var replica = await RestartStaleReplicaFirstAsync(application);
+        await WaitUntilAwaitedAsync(application);
+        await AssertClosedAsync(application, replica, mode);
+
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+        await WaitUntilHealthyAsync(application);
+        Assert.Equal("new", await GetAsync(application));
+
+        await RestartStaleReplicaFirstAsync(application);
+        await WaitUntilAwaitedAsync(application);
+        await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
+        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription(replica)!.Role);
+    }
+
+    [Fact]
+    public async Task A_stale_replica_is_promoted_after_the_configured_wait()
+    {
+        await using var application =
+            await StartAsync(RedisMode.MasterReplica, topology => topology.WithAvailabilityAfter(TimeSpan.FromSeconds(1)));
+
+        await application.WaitForRoleAsync(await RestartStaleReplicaFirstAsync(application), "master");
+    }
+
+    [Theory]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task A_stopping_primary_hands_over_or_else_keeps_its_lagging_replica_from_being_promoted(RedisMode mode)
+    {
+        await using var application = await StartAsync(mode, topology => topology.WithRedisConfiguration("shutdown-timeout", "0"));
+        var replica = GetReplica(application);
+        await application.ExecuteAsync(replica, CommandNames.Pause);
+        await application.RunAsync(Primary, "SET", Key, "new");
+        await StopAsync(application, Primary);
+        await application.ExecuteAsync(replica, CommandNames.Resume);
+        await WaitUntilAwaitedAsync(application);
+        await AssertClosedAsync(application, replica, mode);
+
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+        await WaitUntilHealthyAsync(application);
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StopCommand);
+
+        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription(replica)!.Role);
+        Assert.Equal("new", await GetAsync(application));
+    }
+
+    [Theory]
+    [InlineData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task A_primary_that_restarts_without_its_data_does_not_empty_its_replica(RedisMode mode)
+    {
+        var never = TimeSpan.FromMinutes(1);
+        await using var application = await StartAsync(
+            mode, topology => topology.WithRedisConfiguration("appendonly", "no").WithFailoverTimes(never, clusterNodeTimeout: never));
+        await application.RunAsync(Primary, "SET", Key, "new");
+        await Eventually.Is(async () => (await application.RunAsync(GetReplica(application), "DBSIZE")).AsInt64() == 1);
+
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+
+        await application.WaitForRoleAsync(Primary, "replica");
+        Assert.Equal("new", await GetAsync(application));
+    }
+
+    [Fact]
+    public async Task A_replica_is_not_healthy_or_promotable_until_it_has_saved_its_data()
+    {
+        await using var application = await StartAsync(RedisMode.Sentinel);
+        var replica = GetReplica(application);
+        await application.RunAsync(Primary, "MSET", "a", 1, "b", 2);
+
+        // A new replication history forces a full synchronization, and the delay keeps the rewrite that follows from finishing.
+        await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
+        await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
+        await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
+
+        await application.WaitForPropertyAsync(
+            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its data", StringComparison.Ordinal) == true);
+        await AssertClosedAsync(application, replica, RedisMode.Sentinel);
+    }
+
+    [Fact]
+    public async Task The_successor_is_saved_before_it_is_promoted()
+    {
+        using var data = new TemporaryDirectory();
+        await using var application = await StartAsync(RedisMode.Sentinel, topology => topology.WithDataDirectory(data.Path));
+        var replica = GetReplica(application);
+
+        var failover = application.ExecuteAsync("cache", "fail-over");
+        await Eventually.Is(async () => (await application.RunAsync(replica, "ROLE")).AsArray()[0].AsString() == "master");
+
+        Assert.Equal(replica, PersistedState.Parse(await File.ReadAllTextAsync(Path.Combine(data.Path, "topology.json"))).Master);
+        await failover;
+    }
+
+    private static Task<TestApplication> StartAsync(RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null) =>
+        TestApplication.StartAsync(builder =>
+        {
+            IResourceBuilder<RedisTopologyResource> topology = mode switch
+            {
+                RedisMode.Sentinel => builder.AddRedisSentinel("cache", replicas: 1),
+                RedisMode.Cluster => builder.AddRedisCluster("cache"),
+                _ => builder.AddRedisReplication("cache", replicas: 1),
+            };
+            configure?.Invoke(topology);
+            return topology.WithRuntime(RedisRuntime.Process).WithRedisConfiguration("enable-debug-command", "local");
+        });
+
+    private static TopologyController GetController(TestApplication application) => application.Services.Running("cache").Controller;
+
+    private static string GetReplica(TestApplication application)
+    {
+        var controller = GetController(application);
+        var primary = controller.GetEndpoint(Primary);
+        return controller.GetName(
+            controller.Description!.Nodes.Single(node => node.Role == NodeRole.Replica && node.MasterEndpoint == primary).Endpoint);
+    }
+
+    /// <summary>Stops the replica, writes to the primary and kills it, and starts the replica. Returns the name of the replica.</summary>
+    private static async Task<string> RestartStaleReplicaFirstAsync(TestApplication application)
+    {
+        var replica = GetReplica(application);
+        await StopAsync(application, replica);
+        await application.RunAsync(Primary, "SET", Key, "new");
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        await application.ExecuteAsync(replica, KnownResourceCommands.StartCommand);
+        return replica;
+    }
+
+    private static async Task StopAsync(TestApplication application, string node)
+    {
+        await application.ExecuteAsync(node, KnownResourceCommands.StopCommand);
+        await application.WaitForAsync(node, snapshot => NodeStates.HasExited(snapshot.State?.Text));
+    }
+
+    private static Task WaitUntilAwaitedAsync(TestApplication application) => WaitAsync(
+        application, now => now.ProblemText.StartsWith($"waiting for {Primary}, ", StringComparison.Ordinal));
+
+    private static Task WaitUntilHealthyAsync(TestApplication application) =>
+        WaitAsync(application, now => now.Health == TopologyHealth.Healthy);
+
+    private static async Task WaitAsync(TestApplication application, Func<TopologyDescription, bool> condition) => Assert.True(
+        await GetController(application).WaitForStateAsync(condition, Eventually.DefaultDeadline, application.Deadline),
+        GetController(application).Description!.ProblemText);
+
+    private static Task AssertClosedAsync(TestApplication application, string replica, RedisMode mode)
+    {
+        var (name, value) = mode == RedisMode.Sentinel ? ("replica-priority", "0") : ("cluster-replica-no-failover", "yes");
+        return Eventually.Is(async () => (await application.RunAsync(replica, "CONFIG", "GET", name)).AsMap()[name].AsString() == value);
+    }
+
+    private static async Task<string> GetAsync(TestApplication application)
+    {
+        await using var client = await application.ConnectAsync("cache");
+        return (await client.ExecuteAsync(RedisCommand.Create("GET", Key), application.Deadline)).AsString();
+    }
+}
