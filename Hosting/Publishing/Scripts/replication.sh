@@ -248,7 +248,9 @@ failover_milliseconds=10000
 fail_over_to() {
   announced=$(replicas_of 127.0.0.1 online | grep -E "^$1(\.|\$)" | head -n 1)
   pause_writes $handover_pause_milliseconds || return
+  request_offset "$1"
   query_self failover to "${announced:-$1}" "$port" timeout $failover_milliseconds >/dev/null
+  request_offset "$1"
   await_failover "$1" || return
   resume_writes
   until read_status 127.0.0.1; do is_server_listening || return; done
@@ -258,6 +260,9 @@ fail_over_to() {
   publish_record
   [ "$role" != master ]
 }
+
+# Makes a replica report its offset to its master, which it otherwise does once per second. The command has no reply.
+request_offset() { query "$1" replconf getack '*' >/dev/null & }
 
 # await_failover REPLICA: waits until the outcome is known. A server also aborts a failover if it only missed the replica's reply.
 await_failover() {

@@ -102,7 +102,8 @@ public sealed class FailoverModelTests(ITestOutputHelper output)
 
     [Fact]
     public void Every_rule_is_shown_to_be_necessary() =>
-        Assert.Equal(Rules.All, NecessaryRules.Concat(RulesWithLongCounterexamples).Aggregate(Rules.None, (all, row) => all | (Rules)row[0]));
+        Assert.Equal(
+            Rules.All, NecessaryRules.Concat(RulesWithLongCounterexamples).Aggregate(Rules.None, (all, row) => all | (Rules)row[0]));
 
     private void AssertCorrect(Topology topology, Bounds bounds)
     {

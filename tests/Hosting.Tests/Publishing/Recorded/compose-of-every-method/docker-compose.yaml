@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9d7a79d3"
+      redis-topologies.script: b34b6d27
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
