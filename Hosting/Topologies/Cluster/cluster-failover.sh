@@ -70,6 +70,7 @@ allow_writes() {
 }
 
 max_quick_checks=25
+max_urgent_checks=8
 guard() {
   checks=0
   while :; do
@@ -158,7 +159,11 @@ follow_shard() {
   [ "$my_state" != master ] && { [ "$my_state" != ready ] || [ "$my_master" = "$owner" ]; } || close_replica
   close_if_resynchronizing
   was_ready=$my_state
-  if is_owner_lost || is_upgrading; then allow_election; else refuse_promotion; fi
+  if is_owner_lost || is_upgrading; then allow_election; else
+    refuse_promotion
+    # The next steps can wait for the failed master to reply, which would delay the election.
+    [ "$my_state:$link" != ready:down ] || [ "$checks" -ge $max_urgent_checks ] || return
+  fi
   identify_owner
   if [ "$link" = up ] && prove_copy "$owner"; then
     [ ! -e $promotion_request ] ||

@@ -87,6 +87,7 @@ unowned_slots() {
 }
 all_views() { query_self cluster nodes; for peer in $(peers); do query "$peer" cluster nodes; done; }
 
+max_quick_retries=25
 reconcile() {
   [ -n "$(slots_assigned 127.0.0.1)" ] || return 1
   meet_peers

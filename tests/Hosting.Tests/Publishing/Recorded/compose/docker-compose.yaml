@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ed92abb4
+      redis-topologies.script: "04e154e0"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
