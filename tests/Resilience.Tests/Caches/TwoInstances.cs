@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
@@ -82,9 +83,9 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         await app.Host.StartAsync();
         await ConnectAsync(app);
 
-        // Connect the cache, and then create HybridCache. It reads the "*" tag's marker, and the second read waits for that reply.
+        // Connect the cache, and then create HybridCache. It reads the "*" tag's marker in the background.
         await GetAsync(instance, "first");
-        _ = Hybrid(instance);
+        await GetWildcardRead(Hybrid(instance));
         return await GetAsync(instance, "second");
     }
 
@@ -153,6 +154,16 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         {
             return exception.GetType().Name;
         }
+    }
+
+    /// <summary>Returns HybridCache's read of the "*" tag. If the read fails, every entry that was stored before then is invalid.</summary>
+    private static Task GetWildcardRead(HybridCache cache)
+    {
+        // The package wraps the cache, in a derived class if the cache has newer overloads.
+        var fields = new[] { cache.GetType(), cache.GetType().BaseType! }
+            .SelectMany(type => type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic)).ToList();
+        return fields.Find(field => field.Name == "_globalInvalidateTimestamp")?.GetValue(cache) as Task
+            ?? GetWildcardRead(fields.Select(field => field.GetValue(cache)).OfType<HybridCache>().First());
     }
 
     private HybridCache Hybrid(int instance) => _apps[instance].Get<HybridCache>();
