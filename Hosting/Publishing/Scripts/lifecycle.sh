@@ -32,12 +32,7 @@ start() {
   lock_data_directory
   set_aside_removed_data
   rotate_password
-  wait_to_start
-  start_server
-  maintain &
-  loop_pid=$!
-  guard &
-  guard_pid=$!
+  start_node
   is_stopping=
   trap stop TERM INT
   trap stop_server USR1
@@ -51,6 +46,15 @@ start() {
   if [ -n "$is_stopping" ] && has_exited_cleanly; then record_clean_shutdown; fi
   if is_removed && [ -z "$is_stopping" ]; then exec sh "$0"; fi
   exit "${status-1}"
+}
+
+start_node() {
+  wait_to_start
+  start_server
+  maintain &
+  loop_pid=$!
+  guard &
+  guard_pid=$!
 }
 
 start_server() {

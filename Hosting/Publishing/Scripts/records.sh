@@ -18,7 +18,8 @@ publish_record() { store_record && [ "$(query_self acl setuser $record_user rese
 set_state() { my_state=$1 && publish_record; }
 
 # The saved record has the format: EPOCH MASTER OFFSET KIND STORAGE VALIDITY. STORAGE is aof, rdb or none. VALIDITY says when the files are
-# whole: 'stopped' after a clean shutdown, or the ID of the kernel's boot, because only a crash of the machine loses buffered writes.
+# whole: 'stopped' after a clean shutdown, 'always' if every write is flushed, or else the ID of the kernel's boot, because only a crash of
+# the machine loses buffered writes.
 saved_record_file=/data/record-v1
 boot_id() { cat /proc/sys/kernel/random/boot_id 2>/dev/null || echo unknown; }
 write_record() {
@@ -30,7 +31,7 @@ save_master_name() { :; }
 # Saves the record, and fails if the files don't have the data that it describes yet. Call read_status for this node first.
 save_record() {
   ! is_writing_first_aof || return
-  if [ "$has_aof" = 0 ]; then write_record rdb -; elif [ "$my_copy" = whole ]; then write_record aof "$(boot_id)"; else
+  if [ "$has_aof" = 0 ]; then write_record rdb -; elif [ "$my_copy" = whole ]; then write_record aof "$(running_validity)"; else
     write_record aof -
   fi
 }
@@ -61,15 +62,19 @@ restore_record() {
   if [ "$storage" != "$(configured_storage)" ] || ! has_data_files "$storage" || [ "$storage:$validity" = rdb:- ]; then
     my_epoch=0 my_offset=0
     [ "$my_master" != "$node" ] || my_master=-
-  elif contains "stopped $(boot_id)" "$validity" && ! has_temporary_aof; then
+  elif has_all_writes && ! has_temporary_aof; then
     my_copy=whole
   fi
   [ "$my_epoch" != 0 ] || my_state=starting my_copy=partial
-  if [ "$storage:$my_copy" = aof:whole ]; then write_record aof "$(boot_id)"; else write_record "$storage" -; fi
+  if [ "$storage:$my_copy" = aof:whole ]; then write_record aof "$(running_validity)"; else write_record "$storage" -; fi
   rm -f /data/*/temp-*.incr $waiting_file $promotion_request
   store_record
 }
 adopt_legacy_volume() { :; }
+has_all_writes() { contains "stopped always $(boot_id)" "$validity"; }
+
+# Prints the validity of a whole AOF while the server runs.
+running_validity() { if [ "$(setting appendfsync everysec)" = always ]; then echo always; else boot_id; fi; }
 
 # adopt_legacy_record EPOCH MASTER: creates the record for a volume of version 0.6 or earlier.
 adopt_legacy_record() {
@@ -113,10 +118,17 @@ observe_files() {
 
 # Reads this node's record and status. Data of unknown origin ranks above no data, and by the offset in its snapshot.
 refresh_record() {
-  load_record && read_status 127.0.0.1 && [ "$is_loading" = 0 ] || return
+  load_record && read_status 127.0.0.1 && close_after_start && [ "$is_loading" = 0 ] || return
   [ "$my_state" = starting ] || return 0
   [ "$has_keys" = 0 ] || my_offset=$((position + 1))
   set_state closed
+}
+
+# The configuration file normally does this, but it can't define users if the AppHost does, or if the server has an ACL file.
+close_after_start() {
+  [ -z "${is_closed_after_start-}" ] || return 0
+  refuse_promotion
+  publish_record && is_closed_after_start=yes
 }
 
 # describe_copy NODE: prints NAME ROLE STATE EPOCH MASTER OFFSET COPY KIND HISTORY, or nothing if the node can't say what it has. A node of
@@ -149,7 +161,7 @@ copies_where() {
   echo "$copies" | awk -v self="$node" "NF { name = \$1; role = \$2; state = \$3; epoch = \$4; master = \$5; if ($1) print name }"
 }
 missing_from_survey() { for member; do [ -n "$(copies_where "name == \"$member\"")" ] || echo "$member"; done; }
-newest_epoch() { echo "$copies" | awk 'NR == 1 { print $4 + 0 }'; }
+newest_epoch() { echo "$copies" | awk 'NR == 1 { print $4 }'; }
 newest_master() { echo "$copies" | awk 'NR == 1 && $4 > 1 { print $5 }'; }
 
 # choose_copy MASTER: prints the node that should be the master. That's the last master if it still has all its data, or else the newest
@@ -262,8 +274,10 @@ wait_for_nodes() {
     "To continue and accept their loss, run 'sh $0 promote' on ${2:-another node}."
 }
 
-# Succeeds if the AppHost declared a limit for the wait, and it has passed.
-prefers_availability() { [ -n "$availability_seconds" ] && has_waited "$availability_seconds"; }
+# Succeeds if the AppHost declared a limit for the wait, and it has passed. A node that rejects a new password isn't down.
+prefers_availability() {
+  [ -n "${availability_seconds-}" ] && has_waited "$availability_seconds" && { [ -z "$previous_hash" ] || ! is_rejected_by_peer; }
+}
 
 # The 'promote' command. The node's own loop performs the promotion, so that nothing else changes the record.
 promotion_request=/tmp/promotion-request

@@ -17,8 +17,8 @@ common_master() {
     # shellcheck disable=SC2046 # Each word is an argument.
     set -- $(role_of "$member")
     case ${1-}:${3-} in
-      master:) followed=$member ;;
-      slave:connected) followed=$(name_of "$2") && has_saved_copy "$member" || return ;;
+      master:) followed=$member && has_state "$member" master 'record its role' || return ;;
+      slave:connected) followed=$(name_of "$2") && has_state "$member" ready 'save its copy' || return ;;
       slave:*) explain_unsynchronized "$member" "$(name_of "$2")" || return ;;
       *) because "waiting for $member to respond" || return ;;
     esac
@@ -27,7 +27,9 @@ common_master() {
   is_master "$common" || because "waiting for the nodes to find the new master" || return
   echo "$common"
 }
-has_saved_copy() { contains 'ready legacy' "$(describe_copy "$1" | cut -d ' ' -f 3)" || because "waiting for $1 to save its copy"; }
+
+# has_state NODE STATE ACTION: succeeds if the node's record has this state.
+has_state() { contains "$2 legacy" "$(describe_copy "$1" | cut -d ' ' -f 3)" || because "waiting for $1 to $3"; }
 explain_unsynchronized() {
   if contains "$nodes 127.0.0.1" "$2" || [ -n "$(query "$2" ping)" ]; then because "waiting for $1 to synchronize"; else
     because "the master, $2, stopped before it could fail over. Restore the previous size, or accept the loss of its latest writes and" \
@@ -76,4 +78,4 @@ keep_serving() {
   copies=$(survey $nodes)
   if [ "$role" = master ] || contains "$my_master $(newest_master)" "$node"; then follow_master >&2; fi
 }
-hand_over() { timeout 15 sh "$0" leave || because 'the failover timed out'; }
+hand_over() { timeout 15 sh "$0" leave >&2 || because 'waiting for a replica to take over'; }

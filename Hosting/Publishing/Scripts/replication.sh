@@ -66,6 +66,7 @@ follow() {
     allow_promotion
     return
   fi
+  monitored=$(monitored_master)
   copies=$(survey_members)
   master=$(find_master)
   if [ -n "$master" ]; then connect_to "$master"; else
@@ -75,6 +76,7 @@ follow() {
   return 1
 }
 allow_promotion() { stop_waiting; }
+monitored_master() { :; }
 
 # Handles a change of master by FAILOVER, a sentinel or an operator. A new replication ID shows that the node has synchronized with the new
 # master, which may have crashed since then without recording its role.
@@ -89,11 +91,11 @@ notice_new_master() {
 }
 is_named() { [ "$1" != 127.0.0.1 ] && [ "$1" != "$node" ]; }
 
-# Surveys the nodes. The newest record can name a master that is being removed, so that node is surveyed too.
+# Surveys the nodes. The newest record and the sentinels can name a master that is being removed, so that node is surveyed too.
 survey_members() (
   # shellcheck disable=SC2046 # Each word is an argument.
   copies=$(survey "$node" $(peers)) asked="$node $nodes - 127.0.0.1"
-  for named in ${followed-} "$(newest_master)"; do
+  for named in ${followed-} ${monitored-} "$(newest_master)"; do
     while [ -n "$named" ] && ! contains "$asked" "$named"; do
       asked="$asked $named"
       copies=$({ echo "$copies" && describe_copy "$named"; } | newest_first)
@@ -103,14 +105,15 @@ survey_members() (
   echo "$copies"
 )
 
-# Prints the master to replicate from. It never changes from one master to another. It also skips a master of an earlier epoch, and one that
-# hasn't claimed an epoch, whose promotion may have been abandoned.
+# Prints the master to replicate from. It never changes from one master to another. It skips a master that hasn't claimed an epoch, whose
+# promotion may have been abandoned. It also skips a master of an earlier epoch, unless the sentinels have kept that one.
 find_master() {
   required_epoch=$((my_epoch - 1))
   [ "$my_kind" != legacy ] || required_epoch=0
   {
     copies_where "role == \"master\" && name == \"$followed\""
     copies_where "role == \"master\" && (state == \"legacy\" || state == \"master\" && epoch >= $required_epoch)"
+    [ -z "$(copies_where "name == \"$monitored\" && state == \"master\"")" ] || ! must_yield_to "$monitored" || echo "$monitored"
   } | head -n 1
 }
 
@@ -141,7 +144,7 @@ elect() {
 }
 is_elected() {
   last_master=$(newest_master)
-  missing=$(missing_from_survey $nodes ${last_master#-} | sort -u)
+  missing=$(missing_from_survey $nodes ${last_master#-} $monitored | sort -u)
   chosen=$(choose_copy "$last_master")
   if [ -n "$missing" ] && ! is_last_master_confirmed && ! prefers_availability; then wait_for_nodes "$missing" "$chosen" || return; fi
   rival=$(copies_where 'name != self && (role == "master" || state == "candidate")' | head -n 1)
@@ -240,6 +243,7 @@ transfer_role() {
     read_status 127.0.0.1 && save_record && publish_record && hand_over_to "$successor"
   done
   rm -f $handover_file
+  ! is_master 127.0.0.1 || because "$node is still the master, because no replica is eligible"
 }
 hand_over_to() { fail_over_to "$1"; }
 

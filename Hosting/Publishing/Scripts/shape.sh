@@ -108,7 +108,7 @@ wait_for_removal() {
   trap 'kill $heartbeat_pid; echo 0 | save_file "$agent/heartbeat"' EXIT
   wait_for_file "$agent/terminating" $shape_timeout
   while load_shape && ! is_member && ! is_removed && [ ! -e "$agent/stopped" ]; do
-    is_server_running || { log 'restarting the server to finish removing it' && start_server; }
+    is_server_running || { log 'restarting the server to finish removing it'; stop_loops; start_node; }
     sleep 1
   done
   echo | save_file "$agent/primary"

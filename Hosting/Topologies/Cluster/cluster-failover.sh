@@ -286,7 +286,8 @@ transfer_role() {
     [ "$role" = master ] && serves_slots 127.0.0.1 || break
     copies=$(survey $shard_replicas)
     successor=$(choose_successor)
-    [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } || return 0
+    [ -n "$successor" ] || { expects_successor && sleep 0.2 && continue; } ||
+      because "$node is still the master, because no replica is eligible" || return
     fail_over_to "$successor"
   done
 }

@@ -6,4 +6,4 @@ confirm_primary() {
     awk -v name="$1" -v all="$sentinel_count" '$0 == name { votes++ } END { if (votes * 2 > all) print name }'
 }
 
-hand_over() { can_promote && { timeout 15 sh "$0" leave || because 'the failover timed out'; }; }
+hand_over() { can_promote && { timeout 15 sh "$0" leave >&2 || because 'waiting for a replica to take over'; }; }

@@ -13,7 +13,7 @@ remove_short_name() {
 }
 
 # Prints SENTINEL MASTER CONFIG_EPOCH VIEW RESTRICTION for each sentinel that replies, with the highest epoch first. VIEW is none (it has no
-# master yet), changing, down or healthy. RESTRICTION is held, muted or '-'.
+# master yet), changing, down, doubtful (the master has been a replica for long) or healthy. RESTRICTION is held, muted or '-'.
 ask_sentinels() { { for host in $sentinels; do describe_sentinel "$host" & done && wait; } | sort -k 3,3nr; }
 describe_sentinel() {
   reply=$(query_sentinel "$1" sentinel master "$service")
@@ -23,7 +23,7 @@ describe_sentinel() {
   [ $# -gt 1 ] || return 0
   case $4 in
     *failover_in_progress*) view=changing ;;
-    master) if [ "$5" = master ] || [ "$6" -lt $info_milliseconds ]; then view=healthy; else view=down; fi ;;
+    master) if [ "$5" = master ] || [ "$6" -lt $info_milliseconds ]; then view=healthy; else view=doubtful; fi ;;
     *) view=down ;;
   esac
   case $7:$8 in
@@ -92,10 +92,15 @@ hold_sentinels() {
 is_last_master_confirmed() {
   [ "$chosen:$my_master:$my_copy" = "$node:$node:whole" ] && [ "$my_kind" != leaving ] || return
   reports=$(ask_sentinels)
-  [ "$(sentinels_where 'master == self && view == "healthy"' | wc -l)" -eq "$(count "$sentinels")" ]
+  [ "$(sentinels_where 'master == self && (view == "healthy" || view == "doubtful")' | wc -l)" -eq "$(count "$sentinels")" ]
 }
 
-must_yield_to() { reports=$(ask_sentinels) && is_majority "master == \"$1\"" && [ "$(reported_master)" = "$1" ]; }
+# During a failover, the sentinels still name the old master after they have promoted its replica.
+must_yield_to() {
+  reports=$(ask_sentinels)
+  is_majority "master == \"$1\"" && [ "$(reported_master)" = "$1" ] && [ -z "$(sentinels_where 'view == "changing"')" ]
+}
+monitored_master() { reports=$(ask_sentinels) && reported_master | grep -vx -- -; }
 
 # A sentinel that promoted this node announces it within a second, so give it the time to do that.
 announcement_delay=3

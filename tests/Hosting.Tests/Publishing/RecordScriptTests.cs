@@ -32,6 +32,7 @@ public sealed class RecordScriptTests
     [Theory]
     [InlineData("yes", Aof, "aof stopped", "closed 10 n1 50 whole")]
     [InlineData("yes", Aof, "aof this-boot", "closed 10 n1 50 whole")]
+    [InlineData("yes", Aof, "aof always", "closed 10 n1 50 whole")]
     [InlineData("yes", Aof, "aof earlier-boot", "closed 10 n1 50 partial")]
     [InlineData("yes", $"{Aof}; : >data/aof/temp-a.incr", "aof this-boot", "closed 10 n1 50 partial")]
     [InlineData("yes", "", "aof stopped", "starting 0 - 0 partial")]

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ac4f2afb
+      redis-topologies.script: "15a1430b"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: b34b6d27
+      redis-topologies.script: baaf28f7
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9ccd050a"
+      redis-topologies.script: "54893c16"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "5078d9b3"
+      redis-topologies.script: cc26cc00
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "04e154e0"
+      redis-topologies.script: d850eef2
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -237,7 +237,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: fd470759
+      redis-topologies.script: ba0c80a2
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
