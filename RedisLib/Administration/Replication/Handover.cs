@@ -12,7 +12,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
     /// <summary>The default time that the replica has to catch up. It's as long as Redis Cluster allows in a manual failover.</summary>
     public static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Makes a replica report its offset to its master now, instead of within a second. The server sends no reply.</summary>
+    /// <summary>The command that makes a replica acknowledge its replication offset immediately. It has no reply.</summary>
     private static readonly RedisCommand Acknowledge = RedisCommand.Create("REPLCONF", "GETACK", "*");
 
     private static readonly RedisCommand Info = RedisCommand.Create("INFO", "replication");

@@ -44,7 +44,7 @@ internal static class Faults
     public static async Task KillAsync(Scene scene, string node, Func<Task> whileDown) =>
         await KillAsync(scene, node, await CanLoseWritesAsync(scene, node), whileDown);
 
-    // A Raft leader acknowledges only replicated writes, so it has no excuse.
+    // A Raft leader acknowledges only replicated writes, so no loss is allowed.
     private static async Task<bool> CanLoseWritesAsync(Scene scene, string node) =>
         !scene.Deployment.World.IsRaft && scene.Deployment.Servers.Contains(node) && await scene.Deployment.IsPrimaryAsync(node);
 

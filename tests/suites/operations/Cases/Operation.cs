@@ -5,7 +5,7 @@ using static Operations.Cases.Conditions;
 
 namespace Operations.Cases;
 
-/// <summary>Something that an operator or a platform does to a topology. It ends with all nodes started.</summary>
+/// <summary>An operation on a topology, such as a restart or a resize. All nodes are started when it ends.</summary>
 /// <param name="Name">The name of the operation.</param>
 /// <param name="RunAsync">Runs the operation, given the scene and the product under test.</param>
 /// <param name="Conditions">The conditions that affect the operation, in addition to none.</param>

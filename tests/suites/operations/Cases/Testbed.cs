@@ -11,7 +11,7 @@ internal sealed class Testbed : IAsyncDisposable
     /// <summary>The number of keys per shard. It stays about the same, because the writers delete as many keys as they set.</summary>
     public const int KeysPerShard = 1000;
 
-    /// <summary>The number of consecutive writes that show that a topology is writable. In a cluster, they reach every shard.</summary>
+    /// <summary>The number of consecutive writes that must succeed after a fault. It's enough to cover a cluster's shards.</summary>
     private const int WritableStreak = 30;
 
     /// <summary>Creates a testbed.</summary>

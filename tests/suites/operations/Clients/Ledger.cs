@@ -59,7 +59,7 @@ internal sealed class Ledger(Deployment deployment)
         }
     }
 
-    /// <summary>Holds a command to its claim that no writes were lost, by withdrawing the excuses for the faults during it.</summary>
+    /// <summary>Disallows any loss from the faults that occurred during a command that reported no lost writes.</summary>
     public void WithdrawExcuses(TimeSpan commandStart)
     {
         var end = Wait.Now;

@@ -11,7 +11,7 @@ internal sealed class StackExchangeClient(Deployment deployment) : IClient
     /// <summary>The time without a successful write after which the multiplexer is replaced, so that it takes part in every test.</summary>
     private static readonly TimeSpan ReconnectAfter = TimeSpan.FromSeconds(8);
 
-    // Profiling is the only way to learn which server ran a command.
+    // Profile the command, because StackExchange.Redis doesn't otherwise report which server ran it.
     private readonly AsyncLocal<ProfilingSession?> _session = new();
     private ConnectionMultiplexer? _multiplexer;
     private TimeSpan? _failingSince;

@@ -54,7 +54,7 @@ internal sealed class Writer(IClient client, Ledger ledger, string prefix, bool 
             if (await WriteAsync($"{prefix}:{_keys++}", "value") == true && deletes && ledger.TakeOldest() is { } oldest
                 && await WriteAsync(oldest.Key, value: null) == false)
             {
-                // The key wasn't deleted. If that's because it's missing, the audit reports it.
+                // DEL was rejected or found no key. Keep expecting the key, so that the audit reports it if it was lost.
                 ledger.Add(oldest);
             }
 

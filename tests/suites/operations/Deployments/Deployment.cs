@@ -13,7 +13,7 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
     /// <summary>The time after which a topology that hasn't recovered fails the test. A sentinel needs 30 seconds after a pause.</summary>
     public static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(90);
 
-    /// <summary>The time that a responsive server needs for a query on a busy machine.</summary>
+    /// <summary>The timeout for a query. It allows for a busy machine.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Task> _absences = new();
@@ -146,7 +146,7 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
     protected bool ShouldRun(string node) =>
         !_isStopped.GetValueOrDefault(node) && _absences.GetValueOrDefault(node) is not { IsCompleted: false };
 
-    /// <summary>Empties the work directory, and installs scripts under the names of the programs that they wrap.</summary>
+    /// <summary>Empties the work directory, and installs the wrapper scripts that intercept programs such as redis-cli.</summary>
     protected static async Task PrepareWorkDirectoryAsync(params (string Script, string Program)[] shims)
     {
         await Processes.RunAsync("sh", "-c", $"rm -rf {Work}/* && mkdir {Work}/shims");

@@ -24,7 +24,7 @@ internal static class Inspection
         await deployment.QueryAsync(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelService) is object[]
             and [string host, string port] ? deployment.FindNode(host, long.Parse(port)) : null;
 
-    /// <summary>Returns the reason why the topology isn't complete and stable, or null.</summary>
+    /// <summary>Returns a description of the first problem in the topology's state, or null if it has recovered.</summary>
     public static async Task<string?> FindErrorAsync(this Deployment deployment)
     {
         var servers = deployment.Servers;

@@ -39,7 +39,7 @@ internal sealed record Product(string Checkout, string Output)
         var directory = $"{Output}/published/{Hash(arguments)}";
         if (!Directory.Exists(directory))
         {
-            // Other workers may publish the same topology, so the files appear all at once.
+            // Make the files visible atomically, because other workers may publish the same topology.
             var draft = $"{directory}-{Guid.NewGuid():N}";
             await Processes.RunAsync([Processes.Dotnet, AppHost, .. arguments, "--publisher=compose", $"--output-path={draft}"]);
             await Processes.TryRunAsync("mv", "--no-target-directory", draft, directory);

@@ -4,7 +4,7 @@ using Operations.Deployments;
 
 namespace Operations.Running;
 
-/// <summary>Divides the work among the topologies, and runs a worker process for each.</summary>
+/// <summary>Splits the requested cases among the topologies, and tests each topology in its own worker process.</summary>
 internal sealed class Coordinator(Options options)
 {
     /// <summary>The default number of interrupted operations, which fits in the nightly workflow's time limit.</summary>

@@ -11,7 +11,7 @@ internal static class Measurement
 {
     private const int DefaultRounds = 5;
 
-    /// <summary>The time that sentinels need to refresh their view of the replicas after a change.</summary>
+    /// <summary>The delay before a measurement, in which the sentinels refresh their view of the replicas.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(12);
 
     public static async Task RunAsync(World world, Assignment assignment, Action<Figure> report)
@@ -56,7 +56,7 @@ internal static class Measurement
         }
     }
 
-    /// <summary>Returns the longest time without an acknowledged write during a failover of the primary that the writer uses.</summary>
+    /// <summary>Fails over the writer's primary, and returns the longest interval between two acknowledged writes.</summary>
     private static async Task<TimeSpan> MeasurePauseAsync(Testbed testbed, Func<Scene, Task> failOver)
     {
         var writer = testbed.Writers[0];

@@ -80,7 +80,7 @@ internal sealed record Options
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(checkout))
         : throw new FormatException($"{checkout} has no Release build of Hosting.");
 
-    /// <summary>Parses the values that the workers would otherwise be the first to read.</summary>
+    /// <summary>Validates the option values before any worker starts.</summary>
     private Options Validate()
     {
         _ = (Matches("", Only), Matches("", Faults));

@@ -20,7 +20,7 @@ internal sealed record Assignment(Options Options, string World, Product Product
     public TimeSpan TimeLimit { get; init; } = TimeSpan.MaxValue;
 }
 
-/// <summary>Decides which cases to run.</summary>
+/// <summary>Selects the cases to run.</summary>
 internal static class Plan
 {
     private const int SequenceLength = 3;

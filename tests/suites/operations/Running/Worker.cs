@@ -58,7 +58,7 @@ internal sealed class Worker(Assignment assignment)
             var moves = Plan.ListMoves(_world, assignment.Options);
             random.Shuffle(moves);
 
-            // Operations with few steps may not use up their share, so repeat with new seeds while that makes progress.
+            // An operation can have fewer steps than the faults assigned to it. Repeat with new seeds until no more faults run.
             var (before, remaining) = (int.MaxValue, assignment.Count);
             while (remaining < before && (remaining > 0 || before == int.MaxValue))
             {

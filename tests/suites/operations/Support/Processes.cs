@@ -71,7 +71,7 @@ internal static class Processes
     /// <summary>Signals a process and its descendants. Parents come first, so that they can't start more children.</summary>
     public static void SignalTree(int processId, int signal)
     {
-        // A process that is killed gives up its children, and one that is stopped may just have started another.
+        // List the children before and after the signal. SIGKILL reparents them, and a process can fork just before SIGSTOP.
         var children = GetChildren(processId);
         Signal(processId, signal);
         Array.ForEach([.. children.Union(GetChildren(processId))], child => SignalTree(child, signal));

@@ -183,7 +183,7 @@ internal sealed class LocalDeployment(World world, Product product, Size size, b
         }
     }
 
-    /// <summary>Follows one run of a server. The first line has the node's name and its process ID.</summary>
+    /// <summary>Reads a server's output until it exits. The first line has the node's name and its process ID.</summary>
     private async Task ReadLogAsync(Socket socket)
     {
         using var reader = new StreamReader(new NetworkStream(socket, ownsSocket: true));
