@@ -24,14 +24,17 @@ internal sealed class Handover(TopologySpecification specification, Administered
     /// <exception cref="RedisException">A node rejected a step or didn't respond.</exception>
     public async Task<bool> TryRunAsync(PromotionIntent intent, TimeSpan limit)
     {
-        if (specification.SavePromotionIntent is not { } save)
-        {
-            return await TrySwapAsync(intent, limit).ConfigureAwait(false);
-        }
+        var save = specification.SavePromotionIntent;
 
         // The intent says that the replica has every write, so writes are paused from before it's saved until it's withdrawn.
-        var pause = await WritePause.BeginAsync(nodes, [intent.OldMaster], 2 * limit, CancellationToken.None).ConfigureAwait(false);
+        var pause = await WritePause.BeginAsync(nodes, save is null ? [] : [intent.OldMaster], 2 * limit, CancellationToken.None)
+            .ConfigureAwait(false);
         await using var paused = pause.ConfigureAwait(false);
+        if (save is null)
+        {
+            return await TrySwapAsync(intent, limit, pause).ConfigureAwait(false);
+        }
+
         if (!await TryCatchUpAsync(intent, limit).ConfigureAwait(false))
         {
             return false;
@@ -41,7 +44,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         var isRejected = false;
         try
         {
-            isRejected = !await TrySwapAsync(intent, limit).ConfigureAwait(false);
+            isRejected = !await TrySwapAsync(intent, limit, pause).ConfigureAwait(false);
             return !isRejected;
         }
         catch (RedisAdministrationException failure) when (failure.InnerException is RedisServerException)
@@ -84,7 +87,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         return hasCaughtUp;
     }
 
-    private async Task<bool> TrySwapAsync(PromotionIntent intent, TimeSpan limit)
+    private async Task<bool> TrySwapAsync(PromotionIntent intent, TimeSpan limit, WritePause pause)
     {
         var (master, target, _) = intent;
 
@@ -93,26 +96,68 @@ internal sealed class Handover(TopologySpecification specification, Administered
         await using var closed = pool.ConfigureAwait(false);
         var acknowledgments = pool.Get(target);
         await acknowledgments.WaitUntilConnectedAsync(CancellationToken.None).ConfigureAwait(false);
+        var history = (await DatasetVersion.ReadAsync(nodes, master, CancellationToken.None).ConfigureAwait(false)).ReplicationId;
+
+        // The pause of FAILOVER ends as soon as the master gives up, even if the replica has been promoted.
+        await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
         await PollAsync(intent, () => TryStartAsync(intent, limit)).ConfigureAwait(false);
 
-        var isPromoted = false;
-        await PollAsync(intent, async () =>
+        var outcome = Outcome.Pending;
+        try
         {
-            _ = RequestAcknowledgmentAsync(acknowledgments);
-            var old = await ReadAsync(master).ConfigureAwait(false);
-            var replica = await ReadAsync(target).ConfigureAwait(false);
-            var (isMaster, state) = (old?.GetValueOrDefault("role") == "master", old?.GetValueOrDefault("master_failover_state"));
-            isPromoted = replica?.GetValueOrDefault("role") == "master";
-            if (replica is null && state == "failover-in-progress")
+            await PollAsync(intent, async () =>
             {
-                await AbortIfExitedAsync(intent).ConfigureAwait(false);
-            }
+                _ = RequestAcknowledgmentAsync(acknowledgments);
+                outcome = await ReadOutcomeAsync(intent, history).ConfigureAwait(false);
+                if (outcome is Outcome.Swapped or Outcome.Unchanged)
+                {
+                    return null;
+                }
 
-            return isPromoted ? (isMaster ? $"{master} is still a master" : null)
-                : isMaster && state == "no-failover" ? null
-                : $"{target} is not a master yet";
-        }).ConfigureAwait(false);
-        return isPromoted;
+                await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
+                await (outcome == Outcome.TwoMasters ? DemoteAsync(intent) : Task.CompletedTask).ConfigureAwait(false);
+                return outcome == Outcome.TwoMasters ? $"{master} is still a master" : $"{target} is not known to be a master yet";
+            }).ConfigureAwait(false);
+        }
+        catch (RedisAdministrationException) when (outcome == Outcome.Unknown)
+        {
+            // The pause is about to end, and the other node may be accepting writes.
+            await DemoteAsync(intent).ConfigureAwait(false);
+            throw;
+        }
+
+        return outcome == Outcome.Swapped;
+    }
+
+    /// <summary>Reads the roles of both nodes. If the replica has exited, the failover is aborted, because it has no timeout.</summary>
+    /// <param name="intent">The master and the replica.</param>
+    /// <param name="history">The master's replication ID before the failover. It changes if the master steps down and then resumes.</param>
+    private async Task<Outcome> ReadOutcomeAsync(PromotionIntent intent, string history)
+    {
+        var old = await ReadAsync(intent.OldMaster).ConfigureAwait(false);
+        var replica = await ReadAsync(intent.NewMaster).ConfigureAwait(false);
+        var (isMaster, state) = (old?.GetValueOrDefault("role") == "master", old?.GetValueOrDefault("master_failover_state"));
+        var hasGivenUp = isMaster && state == "no-failover";
+        if (replica?.GetValueOrDefault("role") == "master")
+        {
+            return hasGivenUp ? Outcome.TwoMasters : isMaster ? Outcome.Pending : Outcome.Swapped;
+        }
+
+        if (hasGivenUp)
+        {
+            var current = old!.GetValueOrDefault("master_replid");
+            return current == history || current == replica?.GetValueOrDefault("master_replid")
+                || await HasExitedAsync(intent.NewMaster).ConfigureAwait(false)
+                ? Outcome.Unchanged
+                : Outcome.Unknown;
+        }
+
+        if (replica is null && state == "failover-in-progress" && await HasExitedAsync(intent.NewMaster).ConfigureAwait(false))
+        {
+            _ = await nodes[intent.OldMaster].SendAsync(RedisCommand.Create("FAILOVER", "ABORT")).ConfigureAwait(false);
+        }
+
+        return Outcome.Pending;
     }
 
     /// <summary>
@@ -134,15 +179,12 @@ internal sealed class Handover(TopologySpecification specification, Administered
         }
     }
 
-    /// <summary>Restores a master that has stepped down for a replica that has exited. FAILOVER has no timeout for this step.</summary>
-    private async Task AbortIfExitedAsync(PromotionIntent intent)
-    {
-        var limit = new Deadline(TimeProvider.System, AdministeredNodes.ReplyTimeout);
-        if (await nodes.IsPortClosedAsync(intent.NewMaster, limit, CancellationToken.None).ConfigureAwait(false))
-        {
-            _ = await nodes[intent.OldMaster].SendAsync(RedisCommand.Create("FAILOVER", "ABORT")).ConfigureAwait(false);
-        }
-    }
+    private async Task DemoteAsync(PromotionIntent intent) => await nodes.TrySendAsync(
+        intent.OldMaster, RedisCommand.Create("REPLICAOF", intent.NewMaster.Host, intent.NewMaster.Port), CancellationToken.None)
+        .ConfigureAwait(false);
+
+    private Task<bool> HasExitedAsync(RedisEndpoint node) =>
+        nodes.IsPortClosedAsync(node, new Deadline(TimeProvider.System, AdministeredNodes.ReplyTimeout), CancellationToken.None);
 
     private async Task<IReadOnlyDictionary<string, string>?> ReadAsync(RedisEndpoint node) => (await NodeQuery.RunAsync(
         [nodes[node]],
@@ -153,4 +195,17 @@ internal sealed class Handover(TopologySpecification specification, Administered
 
     private static Task PollAsync(PromotionIntent intent, Func<Task<string?>> check) => AdministeredNodes.PollAsync(
         _ => check(), AdministeredNodes.FailoverTimeout, $"failover to {intent.NewMaster}", CancellationToken.None);
+
+    private enum Outcome
+    {
+        Pending,
+        Swapped,
+        Unchanged,
+
+        /// <summary>The replica was promoted, but its reply was lost, so the old master has resumed its role.</summary>
+        TwoMasters,
+
+        /// <summary>The old master has resumed its role, and the replica hasn't shown that it wasn't promoted.</summary>
+        Unknown,
+    }
 }

@@ -57,8 +57,11 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
-        return copies.ChooseMaster(lastMaster: nodes.DataNodes[0], _current)
-            ?? throw new RedisAdministrationException(copies.StaleDataError);
+        var first = nodes.DataNodes[0];
+        return _current?.Contains(first) == true && masters.Exists(master => master.Endpoint == first)
+            && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false)
+            ? first
+            : copies.ChooseMaster(lastMaster: first, _current) ?? throw new RedisAdministrationException(copies.StaleDataError);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>
@@ -213,6 +216,15 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     private async Task<(RedisEndpoint Node, long Keys)> ReadKeysAsync(
         RedisEndpoint node, CancellationToken cancellationToken) =>
         (node, KeyCounts.Parse((await nodes.RunAsync(node, KeyCounts.Command, cancellationToken).ConfigureAwait(false)).AsString()));
+
+    /// <summary>Returns whether a node has replayed writes from its append-only file. If it's empty, its keys were deleted.</summary>
+    private async Task<bool> HasLoadedWritesAsync(RedisEndpoint node, CancellationToken cancellationToken)
+    {
+        var info = InfoReply.Parse((await nodes.RunAsync(node, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false))
+            .AsString());
+        return info.GetNumber("aof_current_size") > info.GetNumber("aof_base_size")
+            && !await CommandStats.HasChangedAsync(nodes, node, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Returns whether a known node of this topology has restarted from disk and has not been modified since. Such a node has lost its

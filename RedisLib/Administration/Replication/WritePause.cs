@@ -23,7 +23,7 @@ internal sealed class WritePause : IAsyncDisposable
 
     private readonly AdministeredNodes _nodes;
     private readonly Deadline _deadline = new(TimeProvider.System, Limit);
-    private readonly List<RedisEndpoint> _paused = [];
+    private readonly HashSet<RedisEndpoint> _paused = [];
 
     private WritePause(AdministeredNodes nodes) => _nodes = nodes;
 
@@ -39,7 +39,7 @@ internal sealed class WritePause : IAsyncDisposable
         AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, TimeSpan duration, CancellationToken cancellationToken)
     {
         var pause = new WritePause(nodes);
-        var command = RedisCommand.Create("CLIENT", "PAUSE", (long)duration.TotalMilliseconds, "WRITE");
+        var command = CreateCommand(duration);
         try
         {
             foreach (var master in masters)
@@ -55,6 +55,13 @@ internal sealed class WritePause : IAsyncDisposable
             await pause.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <summary>Starts or extends the pause of a master, unless the master rejects the command or doesn't respond.</summary>
+    public async Task TryExtendAsync(RedisEndpoint master, TimeSpan duration)
+    {
+        _paused.Add(master);
+        _ = await _nodes.TrySendAsync(master, CreateCommand(duration), CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Throws unless writes on the master have been paused continuously since it was checked.</summary>
@@ -83,4 +90,7 @@ internal sealed class WritePause : IAsyncDisposable
             }
         }
     }
+
+    private static RedisCommand CreateCommand(TimeSpan duration) =>
+        RedisCommand.Create("CLIENT", "PAUSE", (long)duration.TotalMilliseconds, "WRITE");
 }

@@ -12,6 +12,8 @@ internal sealed class MoveConnections(ClusterAdministrator administrator, Admini
     /// <summary>The timeout for a pipeline that transfers no large key.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly RedisCommand Persistence = RedisCommand.Create("INFO", "persistence");
+
     private readonly NodePool _pool = nodes.CreatePool(CommandTimeout);
 
     /// <summary>The connections for large keys. The source serializes a key before the timeout of <c>MIGRATE</c> starts.</summary>
@@ -40,8 +42,20 @@ internal sealed class MoveConnections(ClusterAdministrator administrator, Admini
 
     public Task RunAsync(ClusterStep step, CancellationToken cancellationToken) => administrator.RunAsync(step, cancellationToken);
 
-    public Task FailOverAsync(RedisEndpoint replica, CancellationToken cancellationToken) =>
-        administrator.FailOverAsync(replica, cancellationToken);
+    /// <summary>Promotes a replica once it has saved its data. After a crash, it would otherwise restart from an older file.</summary>
+    public async Task FailOverAsync(RedisEndpoint replica, CancellationToken cancellationToken)
+    {
+        await AdministeredNodes.PollAsync(
+            async token => await nodes.TrySendAsync(replica, Persistence, token).ConfigureAwait(false) is { } reply
+                && InfoReply.Parse(reply.AsString()) is var info
+                && info.GetNumber("aof_rewrite_in_progress") + info.GetNumber("aof_rewrite_scheduled") == 0
+                ? null
+                : $"{replica} has not saved its data yet",
+            AdministeredNodes.StepTimeout,
+            $"failover to {replica}",
+            cancellationToken).ConfigureAwait(false);
+        await administrator.FailOverAsync(replica, cancellationToken).ConfigureAwait(false);
+    }
 
     public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Task.Delay(delay, cancellationToken);
 

@@ -117,7 +117,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
     {
         var limit = TimeSpan.FromTicks(Math.Min(specification.DownAfter.Ticks / 2, Handover.CatchUpTimeout.Ticks));
         if (!await _handover.TryRunAsync(intent, limit).ConfigureAwait(false)
-            && !(await steps.TryHoldAsync().ConfigureAwait(false)
+            && !(await steps.TryHoldAsync(isMasterDown: false).ConfigureAwait(false)
                 && await _handover.TryRunAsync(intent, 2 * Handover.CatchUpTimeout).ConfigureAwait(false)))
         {
             throw new RedisAdministrationException($"{intent.NewMaster} didn't catch up, so {intent.OldMaster} is still the master.");

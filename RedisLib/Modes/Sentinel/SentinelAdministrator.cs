@@ -83,7 +83,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         try
         {
             // Keep the sentinels from promoting a second replica.
-            _ = await _steps.TryHoldAsync().ConfigureAwait(false);
+            _ = await _steps.TryHoldAsync(isMasterDown: true).ConfigureAwait(false);
             await AdministeredNodes.PollAsync(
                 async token => Array.Find(await _steps.ReadAsync(token).ConfigureAwait(false), one => one.IsFailingOver) is { } busy
                     ? $"{busy.Endpoint} has not finished another failover"

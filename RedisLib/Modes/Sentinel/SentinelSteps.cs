@@ -8,6 +8,9 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// <summary>The name that a muted sentinel uses in place of SLAVEOF. Servers reject the transaction that contains it.</summary>
     private const string MutedCommand = "MUTED-SLAVEOF";
 
+    /// <summary>Gets the down-after-milliseconds value during a handover. Published nodes use and release the same value.</summary>
+    private long HandoverMilliseconds => (long)(specification.DownAfter + AdministeredNodes.FailoverTimeout).TotalMilliseconds;
+
     public Task<SentinelReport[]> ReadAsync(CancellationToken cancellationToken) =>
         SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
 
@@ -49,10 +52,13 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         TrySetAsync(sentinel, "rename-command", "SLAVEOF", "SLAVEOF", "quorum", specification.Quorum);
 
     /// <summary>Keeps the sentinels from considering the master down. Returns whether too few of them remain to reach the quorum.</summary>
-    public async Task<bool> TryHoldAsync()
+    /// <param name="isMasterDown">
+    /// Whether the master is already down. Otherwise, the hold only delays a failover, so one still happens if the caller exits.
+    /// </param>
+    public async Task<bool> TryHoldAsync(bool isMasterDown)
     {
-        var held = await Task.WhenAll(
-            nodes.Sentinels.Select(sentinel => TrySetAsync(sentinel, "down-after-milliseconds", SentinelInstance.HeldMilliseconds)))
+        var milliseconds = isMasterDown ? SentinelInstance.HeldMilliseconds : HandoverMilliseconds;
+        var held = await Task.WhenAll(nodes.Sentinels.Select(sentinel => TrySetAsync(sentinel, "down-after-milliseconds", milliseconds)))
             .ConfigureAwait(false);
         return held.Count(isHeld => !isHeld) < specification.Quorum;
     }
@@ -65,7 +71,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
             await TryUnmuteAsync(report.Endpoint).ConfigureAwait(false);
         }
 
-        if (report is { Master.IsHeld: true })
+        if (report.Master is { } master && (master.IsHeld || master.Number("down-after-milliseconds") == HandoverMilliseconds))
         {
             await TrySetAsync(report.Endpoint, "down-after-milliseconds", (long)specification.DownAfter.TotalMilliseconds)
                 .ConfigureAwait(false);

@@ -43,6 +43,32 @@ public sealed class ReshardSafetyTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    public async Task A_resize_promotes_a_replica_only_after_it_has_saved_its_data()
+    {
+        const int SaveMicroseconds = 3_000_000;
+        var servers = await ClusterServers.StartAsync();
+        await using var topology = await FormedTopology.CreateAsync(servers);
+        var master = (await topology.WriteAsync(Tag, "value")).ServedBy;
+        var replica = (await topology.Administrator.DescribeAsync(CancellationToken.None)).Nodes
+            .First(node => node.MasterEndpoint == master).Endpoint;
+        await Eventually.Is(async () => (await topology.RunAsync(replica, RedisCommand.Create("DBSIZE"))).AsInt64() > 0);
+        await topology.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "rdb-key-save-delay", SaveMicroseconds));
+        await topology.RunAsync(replica, RedisCommand.Create("CONFIG", "SET", "appendonly", "yes"));
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, CancellationToken.None);
+        await using var connections = new MoveConnections(new(servers.Specification, nodes), nodes, servers.Specification);
+
+        await connections.FailOverAsync(replica, CancellationToken.None);
+
+        var log = topology.Server(replica).Log;
+        Assert.InRange(
+            log.IndexOf("AOF rewrite finished successfully", StringComparison.Ordinal),
+            0,
+            log.IndexOf("Manual failover user request accepted", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_key_that_is_deleted_while_the_target_stalls_stays_deleted()
     {
         var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 60000");

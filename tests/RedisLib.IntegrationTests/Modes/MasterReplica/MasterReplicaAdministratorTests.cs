@@ -220,6 +220,35 @@ public sealed class MasterReplicaAdministratorTests
         Assert.Equal("value", (await promoted.ExecuteAsync(RedisCommand.Create("GET", "key"))).AsString());
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task An_empty_master_resumes_only_if_its_file_shows_that_its_keys_were_deleted(bool wereDeleted, int keys)
+    {
+        await using var servers = await MasterReplicaServers.StartAsync(replicas: 1, configLines: "appendonly yes");
+        var nodes = servers.DataNodes.Select(node => node.Endpoint).ToArray();
+        await using (var master = await ConnectAsync(servers.DataNodes[0]))
+        await using (var replica = await ConnectAsync(servers.DataNodes[1]))
+        {
+            await replica.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
+            if (wereDeleted)
+            {
+                await master.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
+                await master.ExecuteAsync(RedisCommand.Create("DEL", "key"));
+            }
+        }
+
+        await Task.WhenAll(servers.DataNodes.Select(node => node.StopAsync()));
+        await Task.WhenAll(servers.DataNodes.Select(node => node.RestartAsync()));
+        await using var administrator = TopologyAdministrator.Create(
+            servers.Specification with { LastInSync = nodes, LastCurrent = nodes });
+
+        await administrator.FormAsync(CancellationToken.None);
+
+        await using var reader = await ConnectAsync(servers.DataNodes[0]);
+        Assert.Equal(keys, (await reader.ExecuteAsync(RedisCommand.Create("DBSIZE"))).AsInt64());
+    }
+
     [Fact]
     public async Task If_only_stale_nodes_have_data_the_error_lists_their_key_counts_and_recommends_none()
     {

@@ -204,6 +204,21 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
+    public async Task The_sentinels_still_fail_over_if_the_caller_of_a_handover_exits()
+    {
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.Sentinel);
+        await using var nodes = new AdministeredNodes(topology.Servers.Specification, NullLoggerFactory.Instance);
+        await nodes.WaitUntilReadyAsync(nodes.Sentinels, CancellationToken.None);
+        var master = topology.Connection.MasterEndpoint!.Value;
+        Assert.True(await new SentinelSteps(topology.Servers.Specification, nodes).TryHoldAsync(isMasterDown: false));
+
+        await topology.Server(master).KillAsync();
+
+        Assert.NotEqual(master, await topology.WriteToAnotherMasterAsync(master));
+    }
+
+    [Fact]
     public async Task A_replica_that_the_sentinels_would_not_select_is_promoted_on_request()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 1, configLines: ["replica-priority 0"]);
