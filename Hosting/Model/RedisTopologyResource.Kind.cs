@@ -77,7 +77,7 @@ public abstract partial class RedisTopologyResource
     internal virtual TimeSpan? FailureDetectionTime => null;
 
     /// <summary>Gets the setting that keeps an automatic failover from promoting a node, or null if there is none.</summary>
-    internal virtual PromotionSetting? PromotionSetting => null;
+    internal virtual NodeSwitch? PromotionSetting => null;
 
     /// <summary>Gets a value indicating whether a repair is delayed to give the servers time to recover on their own.</summary>
     internal virtual bool IsSelfHealing => true;

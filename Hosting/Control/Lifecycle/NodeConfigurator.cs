@@ -23,11 +23,8 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private readonly ConcurrentDictionary<string, bool> _startedSentinels = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// Gets or sets a value indicating whether a starting node must not be promoted until the AppHost allows it. This isn't needed before
-    /// the topology is formed, because nothing fails over until then.
-    /// </summary>
-    public bool StartsClosed { get; set; }
+    /// <summary>Gets or sets a value indicating whether the topology has been formed. Nothing fails over until then.</summary>
+    public bool IsFormed { get; set; }
 
     /// <summary>Writes the configuration and TLS files of a process node.</summary>
     /// <param name="node">The node that is about to start.</param>
@@ -57,7 +54,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
     /// <summary>Generates the contents of a node's configuration file.</summary>
     /// <exception cref="DistributedApplicationException">A password can't be used in a connection string.</exception>
     public Task<string> BuildConfigurationAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken) =>
-        BuildAsync(node, master, StartsClosed && !plan.DrillServers.Contains(node), cancellationToken);
+        BuildAsync(node, master, !plan.DrillServers.Contains(node), cancellationToken);
 
     private async Task<string> BuildAsync(IRedisNodeResource node, string? master, bool isClosed, CancellationToken cancellationToken)
     {
@@ -89,9 +86,14 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
                 ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
                 : plan.Resource.Settings.GetExtraLines(),
         };
-        if (isClosed && plan.Resource.PromotionSetting is { } setting)
+        if (isClosed && IsFormed && plan.Resource.PromotionSetting is { } setting)
         {
             configuration = configuration with { Extra = [.. configuration.Extra, new(setting.Name, setting.Closed)] };
+        }
+
+        if (isClosed && !node.IsSentinel && configuration.Master is null)
+        {
+            configuration = configuration with { Extra = [.. configuration.Extra, .. WriteGuard.GetClosingLines(plan, IsFormed)] };
         }
 
         return plan.DrillServers.Contains(node)

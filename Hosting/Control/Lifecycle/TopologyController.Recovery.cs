@@ -21,6 +21,7 @@ internal sealed partial class TopologyController
     /// <summary>Serializes the preparations for stops, so that a primary doesn't hand over to a node that is stopping too.</summary>
     private readonly SemaphoreSlim _stopLock = new(1, 1);
     private readonly PromotionGuard _guard;
+    private readonly WriteGuard _writeGuard;
 
     /// <summary>Runs a command that stops a node gracefully. A primary first hands over its role, or prevents a failover.</summary>
     /// <remarks>Without sentinels or a cluster, nothing replaces a stopped primary, so it keeps its role.</remarks>
@@ -45,6 +46,14 @@ internal sealed partial class TopologyController
                 await _guard.SetStoppingAsync(GetEndpoint(node), isStopping: false).ConfigureAwait(false);
             }
         }
+    }
+
+    private async Task<TopologyDescription> InspectAsync(TopologyDescription observed)
+    {
+        observed = await _guard.InspectAsync(observed).ConfigureAwait(false);
+        return _configurator.IsFormed
+            ? await _writeGuard.InspectAsync(observed, node => _guard[node].RunId).ConfigureAwait(false)
+            : observed;
     }
 
     private async Task PrepareStopAsync(RedisEndpoint node, CancellationToken cancellationToken)

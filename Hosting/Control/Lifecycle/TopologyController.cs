@@ -63,7 +63,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
             MasterQuery = plan.Resource.MasterQuery,
         };
         _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
-        Observer.Inspect = _guard.InspectAsync;
+        _writeGuard = new WriteGuard(plan, Observer);
+        Observer.Inspect = InspectAsync;
         _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
         {
             RepairSuspension = RepairSuspension,
@@ -206,7 +207,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
         await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
-        _configurator.StartsClosed = true;
+        _configurator.IsFormed = true;
         await WaitUntilSavedAsync(_specifications.GetDataNodes().Select(node => node.Endpoint), cancellationToken).ConfigureAwait(false);
     }
 

@@ -38,8 +38,8 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override TimeSpan? FailureDetectionTime => Settings.ClusterNodeTimeout;
 
-    internal override PromotionSetting? PromotionSetting =>
-        PromotionSetting.Create(Settings, "cluster-replica-no-failover", closed: "yes", defaultValue: "no");
+    internal override NodeSwitch? PromotionSetting =>
+        NodeSwitch.Create(Settings, "cluster-replica-no-failover", closed: "yes", defaultValue: "no");
 
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
         OperatorCommands.AddToTopology(builder, topology);

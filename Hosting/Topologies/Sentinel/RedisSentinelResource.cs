@@ -41,8 +41,8 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
 
-    internal override PromotionSetting? PromotionSetting =>
-        PromotionSetting.Create(Settings, "replica-priority", closed: "0", defaultValue: "100");
+    internal override NodeSwitch? PromotionSetting =>
+        NodeSwitch.Create(Settings, "replica-priority", closed: "0", defaultValue: "100");
 
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
         OperatorCommands.AddToTopology(builder, topology);

@@ -33,7 +33,7 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
             return $"Only {holders} data, but that data was behind the master when the master was last seen, "
                 + "so the latest writes are missing. Restore the data of the other nodes. "
                 + $"To continue with the remaining data instead, run {remedy}. "
-                + $"If the data was deleted on purpose, run FLUSHALL on {names}.";
+                + $"If the data was deleted on purpose, run REPLICAOF with the address of the last master on {names}.";
         }
     }
 

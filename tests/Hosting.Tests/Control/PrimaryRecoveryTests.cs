@@ -104,6 +104,27 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
+    public async Task A_restarted_primary_rejects_writes_while_a_sentinel_is_replacing_it()
+    {
+        await using var application = await StartAsync(RedisMode.Sentinel, topology => topology.WithFailoverTimes(TimeSpan.FromMinutes(1)));
+        const string Sentinel = "cache-sentinel-1";
+        var service = application.Services.Running("cache").Plan.Resource.ServiceName!;
+
+        // The sentinel can't promote the replica, so its failover stays in progress until it times out.
+        await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "rename-command", "SLAVEOF", "NONE", "failover-timeout", 600_000);
+        await application.RunAsync(Sentinel, "SENTINEL", "FAILOVER", service);
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+
+        await WaitAsync(application, now => now.ProblemText.Contains("rejects writes", StringComparison.Ordinal));
+        await AssertRejectsWritesAsync(application, Primary);
+
+        await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "failover-timeout", 1);
+        await WaitUntilHealthyAsync(application);
+        await application.RunAsync(Primary, "SET", Key, "new");
+    }
+
+    [Fact]
     public async Task The_successor_is_saved_before_it_is_promoted()
     {
         using var data = new TemporaryDirectory();
@@ -116,6 +137,11 @@ public sealed class PrimaryRecoveryTests
         Assert.Equal(replica, PersistedState.Parse(await File.ReadAllTextAsync(Path.Combine(data.Path, "topology.json"))).Master);
         await failover;
     }
+
+    internal static async Task AssertRejectsWritesAsync(TestApplication application, string node) => Assert.Contains(
+        "NOREPLICAS",
+        (await Assert.ThrowsAnyAsync<RedisException>(() => application.RunAsync(node, "SET", Key, "lost"))).Message,
+        StringComparison.Ordinal);
 
     private static Task<TestApplication> StartAsync(RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null) =>
         TestApplication.StartAsync(builder =>

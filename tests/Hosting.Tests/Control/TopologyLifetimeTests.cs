@@ -164,8 +164,11 @@ public sealed class TopologyLifetimeTests : IDisposable
 
         await using var second = await TestApplication.BeginAsync(builder => MakePersistent(builder, builder.AddRedisReplication("cache")));
         var problem = await second.WaitForPropertyAsync(
-            "cache", NodeStatus.TopologyProperty, value => value?.Contains("FLUSHALL", StringComparison.Ordinal) == true);
+            "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
         Assert.StartsWith("Only cache-1 holds data", problem, StringComparison.Ordinal);
+
+        // A write would make the empty node look like the master that has kept its data.
+        await PrimaryRecoveryTests.AssertRejectsWritesAsync(second, "cache-2");
 
         var wanted = second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp");
         await second.RunAsync("cache-2", "REPLICAOF", wanted.Host, wanted.Port);
