@@ -29,15 +29,17 @@ internal static class CommandStats
 
     /// <summary>
     /// Extracts the command names from lines such as <c>cmdstat_get:calls=21,usec=175,...</c> and <c>cmdstat_config|set:calls=1,...</c>.
+    /// A command that was only ever rejected has no calls.
     /// </summary>
     private static List<string> Parse(string statistics)
     {
         const string Prefix = "cmdstat_";
         return
         [
-            .. InfoReply.Parse(statistics).Keys
-                .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
-                .Select(name => name[Prefix.Length..]),
+            .. InfoReply.Parse(statistics)
+                .Where(field => field.Key.StartsWith(Prefix, StringComparison.Ordinal)
+                    && !field.Value.StartsWith("calls=0,", StringComparison.Ordinal))
+                .Select(field => field.Key[Prefix.Length..]),
         ];
     }
 

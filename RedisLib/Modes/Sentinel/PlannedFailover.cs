@@ -148,11 +148,13 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
             CancellationToken.None);
     }
 
-    /// <summary>Announces the new master, unless the sentinels have already replaced it with a third node.</summary>
+    /// <summary>Announces the new master to the outdated sentinels.</summary>
+    /// <exception cref="RedisAdministrationException">The sentinels have started another failover.</exception>
     private Task AnnounceAsync(PromotionIntent intent, SentinelReport[] reports, Func<SentinelReport, bool> isOutdated) =>
-        SentinelHealthEvaluator.FindNewest(reports)?.CurrentMaster is var named && (named == intent.OldMaster || named == intent.NewMaster)
-            ? _hello.AnnounceAsync(intent.NewMaster, reports, isOutdated)
-            : Task.CompletedTask;
+        SentinelFailover.IsOvertaken(intent, reports)
+            ? throw new RedisAdministrationException(
+                $"{intent.NewMaster} was promoted, but the sentinels then started another failover, so writes may have been lost.")
+            : _hello.AnnounceAsync(intent.NewMaster, reports, isOutdated);
 
     /// <summary>
     /// Does what a sentinel does when it changes a role: saves the role, and disconnects the old master's clients so that they look for the

@@ -63,6 +63,12 @@ internal static class SentinelFailover
         return description.Health > healthBefore ? description.ProblemText : null;
     }
 
+    /// <summary>Returns whether the sentinels have replaced the new master of a planned failover, or are doing so.</summary>
+    /// <remarks>Announcing that node would then overrule them. The epoch reveals a failover back to the old master.</remarks>
+    public static bool IsOvertaken(PromotionIntent intent, IReadOnlyList<SentinelReport> sentinels) => sentinels.Any(report =>
+        report.Master is { } master && ((report.CurrentMaster != intent.NewMaster && master.ConfigEpoch > intent.Epoch)
+            || (master.Endpoint == intent.NewMaster && report.IsFailingOver)));
+
     /// <summary>Returns the node that took over in a planned failover that the sentinels weren't told about, or null.</summary>
     public static RedisEndpoint? FindUnannouncedMaster(IReadOnlyList<DataNodeReport> roles, IReadOnlyList<SentinelReport> sentinels)
     {

@@ -32,6 +32,16 @@ public sealed class SentinelFailoverTests
         Assert.Null(SentinelFailover.FindUndemotedMaster([Master(1, 2), Replica(2, of: 1)], [idle]));
     }
 
+    [Theory]
+    [InlineData(1, 5, "master", false)]
+    [InlineData(1, 5, "master,failover_in_progress", false)]
+    [InlineData(2, 6, "master", false)]
+    [InlineData(2, 6, "master,failover_in_progress", true)]
+    [InlineData(1, 7, "master", true)]
+    [InlineData(3, 7, "master", true)]
+    public void A_new_master_is_not_announced_after_the_sentinels_have_moved_on(int named, int epoch, string flags, bool isOvertaken) =>
+        Assert.Equal(isOvertaken, SentinelFailover.IsOvertaken(new(At(1), At(2), Epoch: 5), [SentinelAt(7, named, [], [], epoch, flags)]));
+
     [Fact]
     public void A_failover_is_complete_when_all_nodes_and_sentinels_report_the_new_master() =>
         Assert.Null(GetFailoverError([Replica(1, of: 2), Master(2, 1)]));
