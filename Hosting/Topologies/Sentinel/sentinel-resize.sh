@@ -16,7 +16,12 @@ stopped_nodes() {
     awk 'NR % 2 { key = $0; next } key == "ip" { host = $0 } key == "flags" && /s_down|disconnected/ { print host }'
 }
 
+# The removed servers must leave first, because a sentinel would discover them again.
 resize() {
+  named=$(master_field 127.0.0.1 ip)
+  for host in $named $([ -z "$named" ] || query_server "$named" info replication | sed -n 's/^slave[0-9]*:ip=\([^,]*\),.*/\1/p'); do
+    ! is_own_server "$host" || contains "$servers" "$(name_of "$host")" || because "waiting for $(name_of "$host") to leave" || return
+  done
   for member in $nodes; do
     expect "$member" num-other-sentinels $((sentinel_count - 1)) && expect "$member" quorum "$(quorum)" || return
     known=$(own_replicas "$member" | wc -l)

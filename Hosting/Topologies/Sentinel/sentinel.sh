@@ -66,10 +66,37 @@ reconcile() {
     query_self sentinel remove "$service" >/dev/null
     monitor "$(host_of "$master")"
   fi
-  apply_settings && forget_removed_nodes
+  apply_settings && repair_connections && forget_removed_nodes
 }
 forget_removed_nodes() { :; }
 monitor() { log "monitoring $1" && start_monitoring 127.0.0.1 "$1" >/dev/null; }
+
+# While a server's name doesn't resolve, a sentinel connects to its last IP address, which another server may have by then. The sentinel
+# keeps that connection, and would soon replace a healthy master. A reset makes it resolve the names again. This function fails until the
+# master is known to be the right one, so that the check repeats every second.
+repair_connections() {
+  runs=$({ master_field 127.0.0.1 ip runid && query_self sentinel replicas "$service" | sentinel_fields ip runid; } | compare_runs)
+  mistaken=$(echo "$runs" | find_mistaken)
+  if [ -n "$mistaken" ] && [ "$(role_of "$master")" = master ] && ! master_field 127.0.0.1 flags | grep -q failover_in_progress; then
+    log "reconnecting, because another server replied for$mistaken" && query_self sentinel reset "$service" >/dev/null
+  fi
+  [ -z "$mistaken" ] && echo "$runs" | awk -v host="$master" '$1 == host && $2 == $3 { found = 1 } END { exit !found }'
+}
+
+# Reads lines of HOST KNOWN_RUN_ID, and appends the actual run ID and the uptime of each server that replies.
+compare_runs() {
+  while read -r host known_run; do
+    query_server "$host" info server </dev/null | awk -F : -v known="$host $known_run" '
+      { info[$1] = $2 } END { if ("run_id" in info) print known, info["run_id"], info["uptime_in_seconds"] }' &
+  done
+  wait
+}
+
+# A sentinel reads a run ID every 10 seconds, so it can also know an earlier run of a server that has just started.
+find_mistaken() {
+  awk '{ is_running[$3] } $2 != "-" && $2 != $3 { known[$1] = $2; uptime[$1] = $4 }
+    END { for (host in known) if (known[host] in is_running || uptime[host] > 12) printf " %s", host }'
+}
 
 # Applies a new quorum after a resize, and the other settings if this sentinel was interrupted when it began to monitor the master.
 apply_settings() {

@@ -14,7 +14,7 @@ hand_over_to() {
   if [ -n "$selected" ] && is_eligible "$selected"; then set -- "$selected" && await_next_poll "$leader" "$1"; else leader=; fi
   fail_over_to "$1" || return
   [ -z "$leader" ] || poll_sentinels has_new_master
-  until has_new_master; do announce "$my_master" && sleep 0.2; done
+  until has_new_master || is_overtaken; do announce "$my_master" && sleep 0.2; done
   disconnect_clients
 }
 is_eligible() ( copies=$(survey "$1") && contains "$nodes" "$1" && [ "$(choose_successor)" = "$1" ] )
@@ -23,6 +23,12 @@ poll_sentinels() {
   return 1
 }
 has_new_master() { reports=$(ask_sentinels) && is_majority "master == \"$my_master\""; }
+
+# Succeeds if the sentinels have replaced the successor, or are doing so. Announcing it would then overrule them.
+is_overtaken() {
+  is_master 127.0.0.1 ||
+    [ -n "$(sentinels_where "master != self && view != \"none\" && (master != \"$my_master\" || view == \"changing\")")" ]
+}
 
 # Like a sentinel, disconnects the clients of a demoted master, so that they look for the new one.
 disconnect_clients() { for type in normal pubsub; do query_self client kill type $type >/dev/null; done; }

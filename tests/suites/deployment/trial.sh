@@ -99,6 +99,21 @@ if [ ${#machines[@]} -gt ${#servers[@]} ]; then
     await "servers late, $round" "${machines[@]}"
     check_writes "servers late, $round time"
   done
+
+  # A replica starts at the master's old address before the master's name resolves, so the sentinels connect to the wrong server.
+  owner=$(master)
+  usurper=$(printf '%s\n' "${servers[@]}" | grep -vxm 1 "$owner")
+  for machine in $(printf '%s\n' "${servers[@]}" | grep -vx "$owner") "$owner"; do end_machine "$machine" TERM; done
+  swap_addresses "$owner" "$usurper"
+  start "$usurper"
+  is_connected_to() {
+    ask "$2" info server | grep "^run_id:$(ask "$1" -p 26379 sentinel masters | grep -xE '[0-9a-f]{40}' || echo none)"
+  }
+  for machine in "${machines[@]:${#servers[@]}}"; do eventually "the mistake of $machine" is_connected_to "$machine" "$usurper"; done
+  for machine in "${servers[@]}"; do [ "$machine" = "$usurper" ] || start "$machine"; done
+  for machine in "${machines[@]:${#servers[@]}}"; do eventually "the reconnection of $machine" is_connected_to "$machine" "$owner"; done
+  await 'master address reused' "${machines[@]}"
+  check_writes 'master address reused'
 fi
 
 lost=$(master)

@@ -105,6 +105,17 @@ on() {
     /bin/sh "/topology/$2" "${@:3}"
 }
 
+# swap_addresses NAME OTHER: exchanges the IP addresses of two stopped machines.
+swap_addresses() {
+  local number namespace
+  number=$(cat "$world/$1/number")
+  cat "$world/$2/number" >"$world/$1/number"
+  echo "$number" >"$world/$2/number"
+  for namespace in "$1" "$2"; do ip netns exec "$namespace" ip address flush dev eth0; done
+  ip neighbour flush all
+  ip -all netns exec ip neighbour flush all >/dev/null
+}
+
 move_network() {
   ip address del $network.254/24 dev bridge
   network=$1

@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "54893c16"
+      redis-topologies.script: "3707a42b"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: cc26cc00
+      redis-topologies.script: e5d988e6
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
