@@ -108,7 +108,7 @@ internal static class AzureManifest
         [
             new("topology", topology.Name),
             new("clusteringPolicy", managed.ClusteringPolicy),
-            new("sku", sku.ValueExpression),
+            new("redisSku", sku.ValueExpression),
             new("redisLocation", location.ValueExpression),
         ];
         if (hasVault)

@@ -5,30 +5,27 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// <summary>Creates the azd parameters of an Azure Managed Redis instance. Each has a default, so that azd doesn't prompt for it.</summary>
 internal static class ManagedRedisParameters
 {
-    /// <summary>The smallest size. This must match the default in managed-redis.bicep.</summary>
-    private const string DefaultSku = "Balanced_B0";
-
-    /// <summary>Creates the parameter for the instance's size.</summary>
-    public static ParameterResource CreateSku(RedisTopologyResource topology) => Create(topology, "RedisSku", DefaultSku);
+    /// <summary>Creates the parameter for the instance's size. An empty value keeps the Bicep file's default, which users edit.</summary>
+    public static ParameterResource CreateSku(RedisTopologyResource topology) => Create(topology, "RedisSku");
 
     /// <summary>Creates the parameter for the instance's region. An empty value selects the region of the azd environment.</summary>
-    public static ParameterResource CreateLocation(RedisTopologyResource topology) => Create(topology, "RedisLocation", string.Empty);
+    public static ParameterResource CreateLocation(RedisTopologyResource topology) => Create(topology, "RedisLocation");
 
     /// <summary>Creates a parameter whose name has only letters and digits.</summary>
     /// <remarks>
     /// If a parameter has a default value, azd uses its name unchanged as a Bicep identifier, which can't contain hyphens. azd also doesn't
     /// recognize a parameter whose name contains underscores.
     /// </remarks>
-    private static ParameterResource Create(RedisTopologyResource topology, string suffix, string value)
+    private static ParameterResource Create(RedisTopologyResource topology, string suffix)
     {
         var prefix = topology.Name.Replace("-", string.Empty, StringComparison.Ordinal).ToLowerInvariant();
-        return new(prefix + suffix, _ => value) { Default = new ConstantDefault(value) };
+        return new(prefix + suffix, _ => string.Empty) { Default = new EmptyDefault() };
     }
 
-    private sealed class ConstantDefault(string value) : ParameterDefault
+    private sealed class EmptyDefault : ParameterDefault
     {
-        public override string GetDefaultValue() => value;
+        public override string GetDefaultValue() => string.Empty;
 
-        public override void WriteToManifest(ManifestPublishingContext context) => context.Writer.WriteString("value", value);
+        public override void WriteToManifest(ManifestPublishingContext context) => context.Writer.WriteString("value", string.Empty);
     }
 }

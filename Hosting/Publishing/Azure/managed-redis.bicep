@@ -13,6 +13,9 @@ param keyVaultName string = ''
 @description('The SKU. The default is the smallest size. See the Azure Managed Redis documentation for other sizes.')
 param sku string = 'Balanced_B0'
 
+@description('The SKU that the azd environment selects. Empty for the value of the sku parameter.')
+param redisSku string = ''
+
 @description('The region of the instance. Empty for the region of the other resources. The region cannot be changed after deployment.')
 param redisLocation string = ''
 
@@ -20,7 +23,7 @@ resource redis 'Microsoft.Cache/redisEnterprise@2025-07-01' = {
   name: take('${topology}-${uniqueString(resourceGroup().id)}', 60)
   location: empty(redisLocation) ? location : redisLocation
   sku: {
-    name: sku
+    name: empty(redisSku) ? sku : redisSku
   }
   properties: {
     minimumTlsVersion: '1.2'
