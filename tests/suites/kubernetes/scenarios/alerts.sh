@@ -10,7 +10,7 @@ replica_of() {
   if [ "$topology" = cluster ]; then
     local id
     id=$(redis "$1" cluster myid)
-    for pod in $(pods); do if redis "$pod" cluster nodes | grep -q "myself,slave $id"; then echo "$pod" && return; fi; done
+    for pod in $(pods); do if redis "$pod" cluster nodes | grep -q "myself,slave[^ ]* $id"; then echo "$pod" && return; fi; done
   else
     pods | grep -vx "$1" | sed -n 1p
   fi

@@ -11,8 +11,8 @@ run() {
   cluster stop-node "${machine#node-}"
   if [ "$topology" = master-replica ]; then
     # This topology has no automatic failover.
-    redis "$survivor" replicaof no one
-    note 'promoted with REPLICAOF NO ONE'
+    await 'the promotion' k exec "$survivor" --container redis -- sh "/topology/$topology.sh" promote
+    note "promoted with the 'promote' command"
   fi
   await_writes
   cluster start-node "${machine#node-}"

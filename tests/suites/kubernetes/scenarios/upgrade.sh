@@ -20,22 +20,10 @@ deploy_release() {
   deploy
 }
 
-set_partition() { k patch statefulset "$topology" -p "{\"spec\":{\"updateStrategy\":{\"rollingUpdate\":{\"partition\":$1}}}}"; }
-
-# Follows the upgrade guide, because a 0.5 sentinel can shut down during its own failover.
-update_sentinels_first() {
-  set_partition 1000
-  publish
-  apply
-  k rollout status statefulset "$topology-sentinel" --timeout 5m
-  set_partition 0
-  await_ready
-}
-
 run() {
   deploy_release
   start_writer
-  if [ "$topology" = sentinel ]; then update_sentinels_first; else deploy; fi
+  deploy
   await_shape default
   await_healthy
 
