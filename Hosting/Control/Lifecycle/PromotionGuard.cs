@@ -149,7 +149,8 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
         foreach (var node in observed.Nodes.Where(node => _copies.ContainsKey(node.Endpoint)))
         {
             var (endpoint, copy) = (node.Endpoint, this[node.Endpoint]);
-            if (copy.IsOpen == copy.IsEligible || _closing.GetValueOrDefault(endpoint) is { IsCompleted: false })
+            if (copy.IsOpen == copy.IsEligible || _closing.GetValueOrDefault(endpoint) is { IsCompleted: false }
+                || (copy is { IsEligible: true, IsLinkUp: true } && await HasOutdatedFailureAsync(node).ConfigureAwait(false)))
             {
                 continue;
             }
@@ -162,6 +163,30 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
             }
 
             _copies = _copies.SetItem(endpoint, copy with { IsOpen = isSent ? copy.IsEligible : null });
+        }
+    }
+
+    /// <summary>Returns whether a cluster replica would start an election, because its primary has only just come back.</summary>
+    private async Task<bool> HasOutdatedFailureAsync(NodeDescription replica)
+    {
+        if (!plan.Resource.PersistsRoles || replica.Role != NodeRole.Replica)
+        {
+            return false;
+        }
+
+        try
+        {
+            var reply = await observer.Administrator.GetConnection(replica.Endpoint).ExecuteAsync(RedisCommand.Create("CLUSTER", "NODES"))
+                .ConfigureAwait(false);
+
+            // A line starts with: ID ADDRESS FLAGS PRIMARY_ID.
+            var lines = reply.AsString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).ToList();
+            var primary = lines.Find(line => line[2].Split(',').Contains("myself"))?[3];
+            return lines.Exists(line => line[0] == primary && line[2].Split(',').Contains("fail"));
+        }
+        catch (Exception failure) when (failure is RedisException or ObjectDisposedException)
+        {
+            return true;
         }
     }
 

@@ -58,8 +58,14 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         return observed;
     }
 
-    /// <summary>Returns the settings that close a node. A persistent container has none, because it can start without an AppHost.</summary>
-    private static NodeSwitch[] GetSettings(TopologyPlan plan) => plan.Resource.PersistsRoles || plan.IsPersistent ? [] :
+    /// <summary>Returns whether the topology's nodes can have a rival, and the AppHost is certain to be able to open them again.</summary>
+    /// <remarks>A persistent container can start without an AppHost. Other files and rules can deny <c>CONFIG</c>.</remarks>
+    private static bool IsEnabled(TopologyPlan plan) =>
+        (plan.Resource.NeedsOperator || plan.Resource.ServiceName is not null) && !plan.IsPersistent
+        && !plan.Resource.Settings.Configuration.Exists(line => line.Key.ToUpperInvariant() is "ACLFILE" or "INCLUDE"
+            || $"{line.Key} {line.Value} ".StartsWith("user default ", StringComparison.OrdinalIgnoreCase));
+
+    private static NodeSwitch[] GetSettings(TopologyPlan plan) => !IsEnabled(plan) ? [] :
     [
         .. new[]
         {
@@ -73,11 +79,11 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         try
         {
             var connection = observer.Administrator.GetConnection(node.Endpoint);
-            var current = await connection.SendAsync(RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting))
+            var current = await connection.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting))
                 .ConfigureAwait(false);
-            if (current.IsError || ReplyFields.ParseMap(current).GetValueOrDefault(MinReplicas.ReplicasSetting) != UnreachableReplicas)
+            if (ReplyFields.ParseMap(current).GetValueOrDefault(MinReplicas.ReplicasSetting) != UnreachableReplicas)
             {
-                return !current.IsError || current.ErrorCode != "LOADING";
+                return true;
             }
 
             if (node.Role == NodeRole.Master && !await IsConfirmedAsync(node.Endpoint, observed).ConfigureAwait(false))
@@ -98,7 +104,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         }
     }
 
-    /// <summary>Returns whether a node is the only primary, and every responding sentinel considers it healthy.</summary>
+    /// <summary>Returns whether a node is the only primary, and the responding sentinels aren't about to replace it.</summary>
     private async Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed)
     {
         if (observed.Nodes.Count(node => node.Role == NodeRole.Master) > 1)
@@ -106,16 +112,12 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             return false;
         }
 
-        foreach (var sentinel in observed.Nodes.Where(node => node.Role == NodeRole.Sentinel))
-        {
-            var fields = ReplyFields.ParseMap(await observer.Administrator.GetConnection(sentinel.Endpoint)
-                .ExecuteAsync(RedisCommand.Create("SENTINEL", "MASTER", plan.Resource.ServiceName!)).ConfigureAwait(false));
-            if (fields["flags"] != "master" || fields["port"] != $"{primary.Port}")
-            {
-                return false;
-            }
-        }
-
-        return true;
+        var replies = await Task.WhenAll(observed.Nodes.Where(node => node.Role == NodeRole.Sentinel).Select(async sentinel =>
+            await observer.Administrator.GetConnection(sentinel.Endpoint)
+                .SendAsync(RedisCommand.Create("SENTINEL", "MASTER", plan.Resource.ServiceName!)).ConfigureAwait(false)))
+            .ConfigureAwait(false);
+        var views = replies.Where(reply => !reply.IsError).Select(ReplyFields.ParseMap).ToList();
+        return views.TrueForAll(view => view["port"] == $"{primary.Port}" && !view["flags"].Contains("failover", StringComparison.Ordinal))
+            && (views.Count == 0 || views.Count(view => view["flags"] == "master") > views.Count / 2);
     }
 }

@@ -84,6 +84,7 @@ maintain() {
   until is_removed; do
     observed=$(observe)
     if maintain_once; then retries=0; else retries=$((retries + 1)); fi
+    save_state
     exchange_passwords
     if [ $retries = 0 ]; then idle $idle_interval; elif [ $retries -le $max_quick_retries ]; then sleep 0.2; else idle 1; fi
     ! should_give_way || kill -TERM $$

@@ -83,9 +83,10 @@ repair_connections() {
   [ -z "$mistaken" ] && echo "$runs" | awk -v host="$master" '$1 == host && $2 == $3 { found = 1 } END { exit !found }'
 }
 
-# Reads lines of HOST KNOWN_RUN_ID, and appends the actual run ID and the uptime of each server that replies.
+# Reads lines of HOST KNOWN_RUN_ID, and appends the actual run ID and the uptime of each of the topology's servers that replies.
 compare_runs() {
   while read -r host known_run; do
+    contains "$servers $(name_of "$master")" "$(name_of "$host")" || continue
     query_server "$host" info server </dev/null | awk -F : -v known="$host $known_run" '
       { info[$1] = $2 } END { if ("run_id" in info) print known, info["run_id"], info["uptime_in_seconds"] }' &
   done

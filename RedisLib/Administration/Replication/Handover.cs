@@ -119,11 +119,12 @@ internal sealed class Handover(TopologySpecification specification, Administered
                 return outcome == Outcome.TwoMasters ? $"{master} is still a master" : $"{target} is not known to be a master yet";
             }).ConfigureAwait(false);
         }
-        catch (RedisAdministrationException) when (outcome == Outcome.Unknown)
+        catch (RedisAdministrationException failure) when (outcome == Outcome.Unknown)
         {
             // The pause is about to end, and the other node may be accepting writes.
             await DemoteAsync(intent).ConfigureAwait(false);
-            throw;
+            throw new RedisAdministrationException(
+                $"{target} may have been promoted, so {master} was made its replica. Form the topology again when both respond.", failure);
         }
 
         return outcome == Outcome.Swapped;
@@ -140,7 +141,9 @@ internal sealed class Handover(TopologySpecification specification, Administered
         var hasGivenUp = isMaster && state == "no-failover";
         if (replica?.GetValueOrDefault("role") == "master")
         {
-            return hasGivenUp ? Outcome.TwoMasters : isMaster ? Outcome.Pending : Outcome.Swapped;
+            return hasGivenUp ? Outcome.TwoMasters
+                : isMaster || (old is null && !await HasExitedAsync(intent.OldMaster).ConfigureAwait(false)) ? Outcome.Pending
+                : Outcome.Swapped;
         }
 
         if (hasGivenUp)

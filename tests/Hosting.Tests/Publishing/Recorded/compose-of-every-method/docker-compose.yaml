@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: baaf28f7
+      redis-topologies.script: "0357178f"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "15a1430b"
+      redis-topologies.script: c37db141
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: baaf28f7
+      redis-topologies.script: "0357178f"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "3707a42b"
+      redis-topologies.script: "0f60c665"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: e5d988e6
+      redis-topologies.script: d4dcce9f
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: d850eef2
+      redis-topologies.script: "1f66cade"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -237,7 +237,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ba0c80a2
+      redis-topologies.script: "57dfc1f9"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
