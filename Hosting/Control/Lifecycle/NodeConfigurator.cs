@@ -23,7 +23,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private readonly ConcurrentDictionary<string, bool> _startedSentinels = new(StringComparer.Ordinal);
 
-    /// <summary>Gets or sets a value indicating whether the topology has been formed. Nothing fails over until then.</summary>
+    /// <summary>Gets or sets a value indicating whether the topology has been formed.</summary>
     public bool IsFormed { get; set; }
 
     /// <summary>Writes the configuration and TLS files of a process node.</summary>

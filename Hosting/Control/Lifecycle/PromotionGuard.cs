@@ -166,7 +166,8 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
         }
     }
 
-    /// <summary>Returns whether a cluster replica would start an election, because its primary has only just come back.</summary>
+    /// <summary>Returns whether a cluster replica still flags its primary as failed, and so would start an election.</summary>
+    /// <remarks>Redis keeps that flag for up to two node timeouts, even if the primary has restarted.</remarks>
     private async Task<bool> HasOutdatedFailureAsync(NodeDescription replica)
     {
         if (!plan.Resource.PersistsRoles || replica.Role != NodeRole.Replica)
@@ -176,13 +177,11 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
 
         try
         {
-            var reply = await observer.Administrator.GetConnection(replica.Endpoint).ExecuteAsync(RedisCommand.Create("CLUSTER", "NODES"))
+            var reply = await observer.Administrator.GetConnection(replica.Endpoint).ExecuteAsync(ClusterNodesReply.Command)
                 .ConfigureAwait(false);
-
-            // A line starts with: ID ADDRESS FLAGS PRIMARY_ID.
-            var lines = reply.AsString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).ToList();
-            var primary = lines.Find(line => line[2].Split(',').Contains("myself"))?[3];
-            return lines.Exists(line => line[0] == primary && line[2].Split(',').Contains("fail"));
+            var nodes = ClusterNodesReply.Parse(reply.AsString(), replica.Endpoint);
+            var primary = nodes.FirstOrDefault(node => node.Flags.Contains("myself"))?.MasterId;
+            return nodes.Any(node => node.Id == primary && node.Flags.Contains("fail"));
         }
         catch (Exception failure) when (failure is RedisException or ObjectDisposedException)
         {

@@ -9,17 +9,19 @@ namespace RedisTopologies.Hosting.Control.Lifecycle;
 
 /// <summary>Keeps a node that starts as a primary from accepting writes until that role is confirmed.</summary>
 /// <remarks>
-/// With saved data, every node starts as a primary, and formation chooses one of them. A Sentinel primary that restarts may be just about
-/// to be replaced. Either node's configuration file therefore requires more replicas than it can have, until the guard lifts that.
+/// When the AppHost starts with saved data, every node starts as a primary. A Sentinel primary can also restart during a failover. These
+/// nodes start with an unreachable <c>min-replicas-to-write</c> value, and the guard later restores the configured value.
 /// </remarks>
 internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
 {
     private const string UnreachableReplicas = "1000";
 
-    /// <summary>The run of each node that is known to accept writes.</summary>
+    private readonly NodeSwitch[] _settings = GetSettings(plan);
+
+    /// <summary>The run ID that each node had when its writes were last found to be enabled.</summary>
     private readonly Dictionary<RedisEndpoint, string?> _openRuns = [];
 
-    /// <summary>Returns the lines that close a node that starts as a primary, or none if it doesn't need them.</summary>
+    /// <summary>Returns the redis.conf lines that disable writes on a node that starts as a primary. The result can be empty.</summary>
     /// <param name="plan">The plan of the topology.</param>
     /// <param name="isFormed">Whether the topology has been formed.</param>
     public static IEnumerable<KeyValuePair<string, string>> GetClosingLines(TopologyPlan plan, bool isFormed) =>
@@ -27,13 +29,13 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             ? GetSettings(plan).Select(setting => KeyValuePair.Create(setting.Name, setting.Closed))
             : [];
 
-    /// <summary>Opens the nodes whose role is confirmed, and adds a problem for the others. Calls must be serialized.</summary>
+    /// <summary>Enables writes on replicas and on a confirmed primary, and reports an unconfirmed primary as unhealthy.</summary>
+    /// <remarks>Calls must be serialized.</remarks>
     /// <param name="observed">An observation of the formed topology.</param>
     /// <param name="getRunId">Returns the ID of a node's current run.</param>
     public async Task<TopologyDescription> InspectAsync(TopologyDescription observed, Func<RedisEndpoint, string?> getRunId)
     {
-        var settings = GetSettings(plan);
-        foreach (var node in observed.Nodes.Where(node => settings.Length > 0 && node.Role is (NodeRole.Master or NodeRole.Replica)))
+        foreach (var node in observed.Nodes.Where(node => _settings.Length > 0 && node.Role is (NodeRole.Master or NodeRole.Replica)))
         {
             var run = getRunId(node.Endpoint);
             if (_openRuns.TryGetValue(node.Endpoint, out var open) && open == run)
@@ -41,16 +43,17 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
                 continue;
             }
 
-            if (await TryOpenAsync(node, observed, settings).ConfigureAwait(false))
+            if (await TryOpenAsync(node, observed).ConfigureAwait(false))
             {
                 _openRuns[node.Endpoint] = run;
             }
             else if (observed.Masters.Contains(node.Endpoint))
             {
+                var condition = plan.Resource.ServiceName is null ? "it's the only master" : "a majority of the sentinels confirm its role";
                 observed = observed with
                 {
                     Health = TopologyHealth.Unhealthy,
-                    Problems = [.. observed.Problems, $"{node.Endpoint}: rejects writes until it's confirmed as the master"],
+                    Problems = [.. observed.Problems, $"{node.Endpoint}: rejects writes until {condition}"],
                 };
             }
         }
@@ -58,8 +61,11 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         return observed;
     }
 
-    /// <summary>Returns whether the topology's nodes can have a rival, and the AppHost is certain to be able to open them again.</summary>
-    /// <remarks>A persistent container can start without an AppHost. Other files and rules can deny <c>CONFIG</c>.</remarks>
+    /// <summary>Returns whether the guard applies. It requires master-replica or Sentinel nodes that accept <c>CONFIG SET</c>.</summary>
+    /// <remarks>
+    /// Persistent containers are excluded because they can start without an AppHost. An ACL file, an included file, or rules for the
+    /// default user can deny <c>CONFIG</c>.
+    /// </remarks>
     private static bool IsEnabled(TopologyPlan plan) =>
         (plan.Resource.NeedsOperator || plan.Resource.ServiceName is not null) && !plan.IsPersistent
         && !plan.Resource.Settings.Configuration.Exists(line => line.Key.ToUpperInvariant() is "ACLFILE" or "INCLUDE"
@@ -74,7 +80,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         }.OfType<NodeSwitch>(),
     ];
 
-    private async Task<bool> TryOpenAsync(NodeDescription node, TopologyDescription observed, NodeSwitch[] settings)
+    private async Task<bool> TryOpenAsync(NodeDescription node, TopologyDescription observed)
     {
         try
         {
@@ -91,7 +97,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
                 return false;
             }
 
-            foreach (var setting in settings)
+            foreach (var setting in _settings)
             {
                 await connection.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", setting.Name, setting.Open)).ConfigureAwait(false);
             }
@@ -104,7 +110,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         }
     }
 
-    /// <summary>Returns whether a node is the only primary, and the responding sentinels aren't about to replace it.</summary>
+    /// <summary>Returns whether a node is the only primary. Any sentinels must be idle, and a majority must report it healthy.</summary>
     private async Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed)
     {
         if (observed.Nodes.Count(node => node.Role == NodeRole.Master) > 1)
@@ -118,6 +124,6 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             .ConfigureAwait(false);
         var views = replies.Where(reply => !reply.IsError).Select(ReplyFields.ParseMap).ToList();
         return views.TrueForAll(view => view["port"] == $"{primary.Port}" && !view["flags"].Contains("failover", StringComparison.Ordinal))
-            && (views.Count == 0 || views.Count(view => view["flags"] == "master") > views.Count / 2);
+            && (plan.Shape.Sentinels == 0 || views.Count(view => view["flags"] == "master") > plan.Shape.Sentinels / 2);
     }
 }

@@ -71,8 +71,8 @@ internal sealed record TopologyView(
             [.. nodes.Select(node => NodeView.Create(node, nodes, faults, LiveProfile.For(plan.Resource)))])
         {
             RestartRisk = lacksAppendOnlyFile
-                ? "It has no append-only file (appendonly no). If the primary restarts before a replica takes over, it has at most its "
-                    + "last snapshot, and its replicas discard their data to match it."
+                ? "It has no append-only file (appendonly no). If no synchronized replica can take over, the primary restarts with at "
+                    + "most its last snapshot."
                 : null,
         };
     }

@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// <summary>Creates the azd parameters of an Azure Managed Redis instance. Each has a default, so that azd doesn't prompt for it.</summary>
 internal static class ManagedRedisParameters
 {
-    /// <summary>Creates the parameter for the instance's size. An empty value keeps the Bicep file's default, which users edit.</summary>
+    /// <summary>Creates the parameter for the instance's size. An empty value selects the default in the Bicep file.</summary>
     public static ParameterResource CreateSku(RedisTopologyResource topology) => Create(topology, "RedisSku");
 
     /// <summary>Creates the parameter for the instance's region. An empty value selects the region of the azd environment.</summary>

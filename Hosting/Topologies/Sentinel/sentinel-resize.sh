@@ -16,7 +16,7 @@ stopped_nodes() {
     awk 'NR % 2 { key = $0; next } key == "ip" { host = $0 } key == "flags" && /s_down|disconnected/ { print host }'
 }
 
-# The removed servers must leave first, because a sentinel would discover them again.
+# Succeeds if every sentinel lists exactly the current members. Waits for removed servers to leave, because a sentinel rediscovers them.
 resize() {
   named=$(master_field 127.0.0.1 ip)
   for host in $named $([ -z "$named" ] || query_server "$named" info replication | sed -n 's/^slave[0-9]*:ip=\([^,]*\),.*/\1/p'); do

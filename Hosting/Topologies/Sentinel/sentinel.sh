@@ -71,9 +71,9 @@ reconcile() {
 forget_removed_nodes() { :; }
 monitor() { log "monitoring $1" && start_monitoring 127.0.0.1 "$1" >/dev/null; }
 
-# While a server's name doesn't resolve, a sentinel connects to its last IP address, which another server may have by then. The sentinel
-# keeps that connection, and would soon replace a healthy master. A reset makes it resolve the names again. This function fails until the
-# master is known to be the right one, so that the check repeats every second.
+# Resets this sentinel if it's connected to the wrong server. When a host name doesn't resolve, a sentinel connects to the last known IP
+# address, which another server may have taken. A reset makes it resolve the names again.
+# Fails until the master's run ID has been verified, so that the caller retries.
 repair_connections() {
   runs=$({ master_field 127.0.0.1 ip runid && query_self sentinel replicas "$service" | sentinel_fields ip runid; } | compare_runs)
   mistaken=$(echo "$runs" | find_mistaken)
@@ -83,7 +83,7 @@ repair_connections() {
   [ -z "$mistaken" ] && echo "$runs" | awk -v host="$master" '$1 == host && $2 == $3 { found = 1 } END { exit !found }'
 }
 
-# Reads lines of HOST KNOWN_RUN_ID, and appends the actual run ID and the uptime of each of the topology's servers that replies.
+# Reads HOST KNOWN_RUN_ID lines, and appends each server's actual run ID and uptime. Skips external and unresponsive servers.
 compare_runs() {
   while read -r host known_run; do
     contains "$servers $(name_of "$master")" "$(name_of "$host")" || continue
@@ -93,10 +93,12 @@ compare_runs() {
   wait
 }
 
-# A sentinel reads a run ID every 10 seconds, so it can also know an earlier run of a server that has just started.
+# Prints the hosts for which this sentinel has another server's run ID. A mismatch is normal just after a server has restarted, because a
+# sentinel refreshes run IDs only every 10 seconds.
+run_id_refresh_seconds=12
 find_mistaken() {
-  awk '{ is_running[$3] } $2 != "-" && $2 != $3 { known[$1] = $2; uptime[$1] = $4 }
-    END { for (host in known) if (known[host] in is_running || uptime[host] > 12) printf " %s", host }'
+  awk -v limit=$run_id_refresh_seconds '{ is_running[$3] } $2 != "-" && $2 != $3 { known[$1] = $2; uptime[$1] = $4 }
+    END { for (host in known) if (known[host] in is_running || uptime[host] > limit) printf " %s", host }'
 }
 
 # Applies a new quorum after a resize, and the other settings if this sentinel was interrupted when it began to monitor the master.

@@ -24,7 +24,7 @@ poll_sentinels() {
 }
 has_new_master() { reports=$(ask_sentinels) && is_majority "master == \"$my_master\""; }
 
-# Succeeds if the sentinels have replaced the successor, or are doing so. Announcing it would then overrule them.
+# Succeeds if the sentinels have started another failover since the handover. The successor must not be announced in that case.
 is_overtaken() {
   is_master 127.0.0.1 ||
     [ -n "$(sentinels_where "master != self && view != \"none\" && (master != \"$my_master\" || view == \"changing\")")" ]

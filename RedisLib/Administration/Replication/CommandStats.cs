@@ -29,7 +29,7 @@ internal static class CommandStats
 
     /// <summary>
     /// Extracts the command names from lines such as <c>cmdstat_get:calls=21,usec=175,...</c> and <c>cmdstat_config|set:calls=1,...</c>.
-    /// A command that was only ever rejected has no calls.
+    /// Commands with <c>calls=0</c> are omitted, because the server rejected them without running them.
     /// </summary>
     private static List<string> Parse(string statistics)
     {

@@ -98,7 +98,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         await acknowledgments.WaitUntilConnectedAsync(CancellationToken.None).ConfigureAwait(false);
         var history = (await DatasetVersion.ReadAsync(nodes, master, CancellationToken.None).ConfigureAwait(false)).ReplicationId;
 
-        // The pause of FAILOVER ends as soon as the master gives up, even if the replica has been promoted.
+        // Pause writes separately, because the pause that FAILOVER applies ends on an abort, even if the replica was promoted.
         await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
         await PollAsync(intent, () => TryStartAsync(intent, limit)).ConfigureAwait(false);
 
@@ -121,7 +121,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         }
         catch (RedisAdministrationException failure) when (outcome == Outcome.Unknown)
         {
-            // The pause is about to end, and the other node may be accepting writes.
+            // Demote the old master before writes resume, because the replica may have been promoted.
             await DemoteAsync(intent).ConfigureAwait(false);
             throw new RedisAdministrationException(
                 $"{target} may have been promoted, so {master} was made its replica. Form the topology again when both respond.", failure);
@@ -130,7 +130,8 @@ internal sealed class Handover(TopologySpecification specification, Administered
         return outcome == Outcome.Swapped;
     }
 
-    /// <summary>Reads the roles of both nodes. If the replica has exited, the failover is aborted, because it has no timeout.</summary>
+    /// <summary>Determines the outcome of the failover from the roles of both nodes.</summary>
+    /// <remarks>Aborts the failover if the replica has exited, because the master would wait for it indefinitely.</remarks>
     /// <param name="intent">The master and the replica.</param>
     /// <param name="history">The master's replication ID before the failover. It changes if the master steps down and then resumes.</param>
     private async Task<Outcome> ReadOutcomeAsync(PromotionIntent intent, string history)
@@ -208,7 +209,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         /// <summary>The replica was promoted, but its reply was lost, so the old master has resumed its role.</summary>
         TwoMasters,
 
-        /// <summary>The old master has resumed its role, and the replica hasn't shown that it wasn't promoted.</summary>
+        /// <summary>The old master has resumed its role, and it's unknown whether the replica was promoted.</summary>
         Unknown,
     }
 }

@@ -217,7 +217,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         RedisEndpoint node, CancellationToken cancellationToken) =>
         (node, KeyCounts.Parse((await nodes.RunAsync(node, KeyCounts.Command, cancellationToken).ConfigureAwait(false)).AsString()));
 
-    /// <summary>Returns whether a node has replayed writes from its append-only file. If it's empty, its keys were deleted.</summary>
+    /// <summary>Returns whether a node loaded writes from its append-only file at startup, and hasn't changed since.</summary>
+    /// <remarks>This distinguishes a node whose keys were deleted from one that has lost its files.</remarks>
     private async Task<bool> HasLoadedWritesAsync(RedisEndpoint node, CancellationToken cancellationToken)
     {
         var info = InfoReply.Parse((await nodes.RunAsync(node, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false))

@@ -57,7 +57,7 @@ internal sealed class WritePause : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts or extends the pause of a master, unless the master rejects the command or doesn't respond.</summary>
+    /// <summary>Pauses writes on a master, or extends its pause. Errors are ignored.</summary>
     public async Task TryExtendAsync(RedisEndpoint master, TimeSpan duration)
     {
         _paused.Add(master);

@@ -42,7 +42,8 @@ internal sealed class MoveConnections(ClusterAdministrator administrator, Admini
 
     public Task RunAsync(ClusterStep step, CancellationToken cancellationToken) => administrator.RunAsync(step, cancellationToken);
 
-    /// <summary>Promotes a replica once it has saved its data. After a crash, it would otherwise restart from an older file.</summary>
+    /// <summary>Waits for a replica to finish rewriting its append-only file, and then promotes it.</summary>
+    /// <remarks>If the node crashed before the rewrite finished, it would restart as the master with outdated data.</remarks>
     public async Task FailOverAsync(RedisEndpoint replica, CancellationToken cancellationToken)
     {
         await AdministeredNodes.PollAsync(

@@ -148,7 +148,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
             CancellationToken.None);
     }
 
-    /// <summary>Announces the new master to the outdated sentinels.</summary>
+    /// <summary>Sends the new master's address to the sentinels that match <paramref name="isOutdated"/>.</summary>
     /// <exception cref="RedisAdministrationException">The sentinels have started another failover.</exception>
     private Task AnnounceAsync(PromotionIntent intent, SentinelReport[] reports, Func<SentinelReport, bool> isOutdated) =>
         SentinelFailover.IsOvertaken(intent, reports)

@@ -63,8 +63,8 @@ internal static class SentinelFailover
         return description.Health > healthBefore ? description.ProblemText : null;
     }
 
-    /// <summary>Returns whether the sentinels have replaced the new master of a planned failover, or are doing so.</summary>
-    /// <remarks>Announcing that node would then overrule them. The epoch reveals a failover back to the old master.</remarks>
+    /// <summary>Returns whether the sentinels have started another failover since a planned one.</summary>
+    /// <remarks>The configuration epochs are compared, because the second failover can promote the old master again.</remarks>
     public static bool IsOvertaken(PromotionIntent intent, IReadOnlyList<SentinelReport> sentinels) => sentinels.Any(report =>
         report.Master is { } master && ((report.CurrentMaster != intent.NewMaster && master.ConfigEpoch > intent.Epoch)
             || (master.Endpoint == intent.NewMaster && report.IsFailingOver)));

@@ -8,7 +8,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// <summary>The name that a muted sentinel uses in place of SLAVEOF. Servers reject the transaction that contains it.</summary>
     private const string MutedCommand = "MUTED-SLAVEOF";
 
-    /// <summary>Gets the down-after-milliseconds value during a handover. Published nodes use and release the same value.</summary>
+    /// <summary>Gets the down-after-milliseconds value for a planned failover. It matches the value in monitoring.sh.</summary>
     private long HandoverMilliseconds => (long)(specification.DownAfter + AdministeredNodes.FailoverTimeout).TotalMilliseconds;
 
     public Task<SentinelReport[]> ReadAsync(CancellationToken cancellationToken) =>
@@ -53,7 +53,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
 
     /// <summary>Keeps the sentinels from considering the master down. Returns whether too few of them remain to reach the quorum.</summary>
     /// <param name="isMasterDown">
-    /// Whether the master is already down. Otherwise, the hold only delays a failover, so one still happens if the caller exits.
+    /// <see langword="true"/> to suspend automatic failover until it's restored, or <see langword="false"/> to only delay it.
     /// </param>
     public async Task<bool> TryHoldAsync(bool isMasterDown)
     {

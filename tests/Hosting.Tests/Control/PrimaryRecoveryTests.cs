@@ -110,7 +110,7 @@ public sealed class PrimaryRecoveryTests
         const string Sentinel = "cache-sentinel-1";
         var service = application.Services.Running("cache").Plan.Resource.ServiceName!;
 
-        // The sentinel can't promote the replica, so its failover stays in progress until it times out.
+        // Start a failover that can't finish, by making the sentinel send an unknown command instead of SLAVEOF.
         await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "rename-command", "SLAVEOF", "NONE", "failover-timeout", 600_000);
         await application.RunAsync(Sentinel, "SENTINEL", "FAILOVER", service);
         await application.ExecuteAsync(Primary, CommandNames.Kill);
@@ -122,6 +122,25 @@ public sealed class PrimaryRecoveryTests
         await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "failover-timeout", 1);
         await WaitUntilHealthyAsync(application);
         await application.RunAsync(Primary, "SET", Key, "new");
+    }
+
+    [Fact]
+    public async Task A_restarted_primary_rejects_writes_until_a_majority_of_the_sentinels_respond()
+    {
+        await using var application = await StartAsync(RedisMode.Sentinel);
+        string[] majority = ["cache-sentinel-1", "cache-sentinel-2"];
+        await Task.WhenAll(majority.Select(sentinel => StopAsync(application, sentinel)));
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+
+        // Wait until the remaining sentinel reports only its missing peers, which shows that it considers the primary healthy.
+        await WaitAsync(application, now => now.ProblemText.Contains("rejects writes", StringComparison.Ordinal)
+            && now.Nodes.Any(node => node is { Role: NodeRole.Sentinel, Problem: var problem }
+                && problem?.Contains("other sentinels", StringComparison.Ordinal) == true));
+        await AssertRejectsWritesAsync(application, Primary);
+
+        await Task.WhenAll(majority.Select(sentinel => application.ExecuteAsync(sentinel, KnownResourceCommands.StartCommand)));
+        await Eventually.Is(async () => (await application.RunAsync(Primary, "SET", Key, "new")).AsString() == "OK");
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
         Assert.StartsWith("Only cache-1 holds data", problem, StringComparison.Ordinal);
 
-        // A write would make the empty node look like the master that has kept its data.
+        // The empty node must reject writes. If it had a key, it would be chosen as the master and overwrite cache-1.
         await PrimaryRecoveryTests.AssertRejectsWritesAsync(second, "cache-2");
 
         var wanted = second.Resource<IRedisNodeResource>("cache-1").GetEndpoint("tcp");

@@ -67,7 +67,7 @@ public sealed class HealthyConnectionTests
         await using var primary = isReplica ? await RedisProcess.StartAsync() : null;
         await using var server = await RedisProcess.StartAsync(primary is null ? config : $"replicaof 127.0.0.1 {primary.Endpoint.Port}");
 
-        // Without INFO, the client learns the role from a rejected write, and a replica that is still loading replies differently.
+        // Wait for the initial synchronization. Without INFO, the client can mistake a replica that is loading for a primary.
         await Eventually.Is(async () => !isReplica
             || (await ClientApp.SendAsync(server, "INFO replication")).Contains("master_link_status:up", StringComparison.Ordinal));
         using var link = new Link(server.Endpoint);

@@ -5,7 +5,7 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.MasterReplica;
 
-/// <summary>Breaks the connection over which a master promotes its replica.</summary>
+/// <summary>Tests a planned failover in which the connection between the master and its replica is reset.</summary>
 public sealed class HandoverTests
 {
     [Theory]
@@ -38,7 +38,7 @@ public sealed class HandoverTests
             .TryRunAsync(new(master.Endpoint, proxy.Endpoint, Epoch: 0), Handover.CatchUpTimeout);
 
         var roles = await nodes.ReadRolesAsync(CancellationToken.None);
-        Assert.Contains("FAILOVER to", master.Log, StringComparison.Ordinal);
+        Assert.Matches("FAILOVER to .* aborted", master.Log);
         Assert.Equal(isDelivered, isSwapped);
         Assert.Equal(isDelivered ? proxy.Endpoint : master.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
     }

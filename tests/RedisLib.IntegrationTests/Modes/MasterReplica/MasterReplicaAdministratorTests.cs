@@ -243,7 +243,7 @@ public sealed class MasterReplicaAdministratorTests
         await using var administrator = TopologyAdministrator.Create(
             servers.Specification with { LastInSync = nodes, LastCurrent = nodes });
 
-        // A write that a node rejects doesn't make its data newer.
+        // A rejected write must not count as a change to the replica's data.
         await using var early = await ConnectAsync(servers.DataNodes[1]);
         await early.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "min-replicas-to-write", 1));
         Assert.True((await early.SendAsync(RedisCommand.Create("SET", "early", "value"))).IsError);

@@ -17,6 +17,7 @@ internal static class Measurement
     public static async Task RunAsync(World world, Assignment assignment, Action<Figure> report)
     {
         Product[] products = assignment.From is { } from ? [from, assignment.Product] : [assignment.Product];
+        var random = new Random(assignment.Options.Seed);
         foreach (var product in world.IsLocal ? [] : products)
         {
             await product.PublishAsync(world.GetArguments(world.DefaultSize));
@@ -26,12 +27,13 @@ internal static class Measurement
         {
             foreach (var product in round % 2 == 0 ? products : products.Reverse())
             {
-                await MeasureAsync(world, product, (name, time) => report(new($"{world}", name, product.Checkout, time.TotalMilliseconds)));
+                await MeasureAsync(
+                    world, product, random, (name, time) => report(new($"{world}", name, product.Checkout, time.TotalMilliseconds)));
             }
         }
     }
 
-    private static async Task MeasureAsync(World world, Product product, Action<string, TimeSpan> report)
+    private static async Task MeasureAsync(World world, Product product, Random random, Action<string, TimeSpan> report)
     {
         await using var testbed = new Testbed(world, product, world.DefaultSize, isMeasured: true);
         var (deployment, start) = (testbed.Deployment, Wait.Now);
@@ -40,31 +42,32 @@ internal static class Measurement
         if (world.HasSentinels)
         {
             var planned = Operation.Find(world.IsLocal ? "fail-over" : "restart-primary");
-            report("planned failover", await MeasurePauseAsync(testbed, scene => planned.RunAsync(scene, product)));
+            report("planned failover", await MeasurePauseAsync(testbed, random, scene => planned.RunAsync(scene, product)));
         }
 
         if (world is { HasSentinels: true, Server: "valkey9" })
         {
             string[] command = ["SENTINEL", "FAILOVER", Inspection.SentinelService, "COORDINATED"];
-            report("coordinated failover", await MeasurePauseAsync(testbed, _ => deployment.QueryAsync(deployment.Sentinels[0], command)));
+            report("coordinated failover", await MeasurePauseAsync(
+                testbed, random, _ => deployment.QueryAsync(deployment.Sentinels[0], command)));
         }
 
         if (world.HasAutomaticFailover)
         {
             report("automatic failover", await MeasurePauseAsync(
-                testbed, scene => Faults.KillAsync(scene, scene.Primary, testbed.WaitUntilWritableAsync)));
+                testbed, random, scene => Faults.KillAsync(scene, scene.Primary, testbed.WaitUntilWritableAsync)));
         }
     }
 
     /// <summary>Fails over the writer's primary, and returns the longest interval between two acknowledged writes.</summary>
-    private static async Task<TimeSpan> MeasurePauseAsync(Testbed testbed, Func<Scene, Task> failOver)
+    private static async Task<TimeSpan> MeasurePauseAsync(Testbed testbed, Random random, Func<Scene, Task> failOver)
     {
         var writer = testbed.Writers[0];
         await testbed.SettleAsync();
 
         // The random part keeps the failover from always starting at the same point of the servers' one-second cycles.
-        await Wait.ForAsync(Rest + TimeSpan.FromSeconds(Random.Shared.NextDouble()));
-        var scene = await Scene.CreateAsync(testbed, Random.Shared) with { Primary = writer.LastWrite!.Node! };
+        await Wait.ForAsync(Rest + TimeSpan.FromSeconds(random.NextDouble()));
+        var scene = await Scene.CreateAsync(testbed, random) with { Primary = writer.LastWrite!.Node! };
         writer.LongestPause = TimeSpan.Zero;
         await failOver(scene);
         await Wait.UntilNoErrorAsync(

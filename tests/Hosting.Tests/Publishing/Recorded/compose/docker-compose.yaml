@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "0f60c665"
+      redis-topologies.script: efe4b4f6
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: d4dcce9f
+      redis-topologies.script: dae5ffa9
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
