@@ -40,8 +40,16 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)
     {
         var reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
-        var (target, isForced) =
-            ClusterFailover.Choose(reports, replica, await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false));
+        var neverPromoted = await nodes.ReadNeverPromotedAsync(cancellationToken).ConfigureAwait(false);
+        var (target, isForced) = ClusterFailover.Choose(reports, replica, neverPromoted);
+        if (ClusterFailover.GetElectionBlocker(reports, target) is not null)
+        {
+            // Check the replica again afterward, because its master may have failed or recovered during the wait.
+            await WaitUntilElectableAsync(target, cancellationToken).ConfigureAwait(false);
+            reports = await ReadAsync(cancellationToken).ConfigureAwait(false);
+            (_, isForced) = ClusterFailover.Choose(reports, target);
+        }
+
         var myself = reports.First(report => report.Endpoint == target).Myself!;
         var oldMaster = reports.First(report => report.Endpoint == target).Nodes.First(node => node.Id == myself.MasterId);
         var oldReport = Array.Find(reports, report => report.Error is null && report.Myself?.Id == oldMaster.Id);
@@ -90,6 +98,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
 
     public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
     {
+        await WaitUntilElectableAsync(replica, cancellationToken).ConfigureAwait(false);
         var reports = await ReadForChangeAsync(_specification, cancellationToken).ConfigureAwait(false);
         var report = Array.Find(reports, one => one.Endpoint == replica);
         var oldMaster = report?.Nodes.FirstOrDefault(node => node.Id == report.Myself?.MasterId);
@@ -99,7 +108,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         }
 
         // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.
-        var hasMajority = reports.Count(one => one.SlotCount > 0) > report!.Nodes.Count(node => node.Slots.Count > 0) / 2;
+        var hasMajority = report!.IsMajority(reports.Count(one => one.SlotCount > 0));
         var command = RedisCommand.Create("CLUSTER", "FAILOVER", hasMajority ? "FORCE" : "TAKEOVER");
         await nodes.RunAsync(replica, command, cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
@@ -192,6 +201,12 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     }
 
     private Task<ClusterNodeReport[]> ReadAsync(CancellationToken cancellationToken) => ReadAsync(_specification, cancellationToken);
+
+    private Task WaitUntilElectableAsync(RedisEndpoint replica, CancellationToken cancellationToken) => AdministeredNodes.PollAsync(
+        async token => ClusterFailover.GetElectionBlocker(await ReadAsync(token).ConfigureAwait(false), replica),
+        AdministeredNodes.FailoverTimeout,
+        $"failover to {replica}",
+        cancellationToken);
 
     /// <summary>Sends CLUSTER FAILOVER until the replica accepts it.</summary>
     /// <remarks>A replica rejects the command if its master is marked as failed, or if its cluster bus link is down.</remarks>

@@ -29,6 +29,29 @@ internal static class ClusterFailover
         reports.FirstOrDefault(report => report.Endpoint == replica) is { Role.HasStaleCopy: true, Myself.MasterId: { } masterId }
         && !reports.Any(report => report.Error is null && report.Myself?.Id == masterId);
 
+    /// <summary>Returns the reason that the masters would deny a replica their votes, or null if an election can start.</summary>
+    /// <remarks>
+    /// Roles and epochs spread by gossip, which can take seconds after a node has joined. A replica that loses an election can't start
+    /// another for four node timeouts.
+    /// </remarks>
+    public static string? GetElectionBlocker(IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint replica)
+    {
+        if (reports.FirstOrDefault(report => report.Endpoint == replica) is not { Myself.MasterId: { } masterId } candidate)
+        {
+            return null;
+        }
+
+        long? GetMasterEpoch(ClusterNodeReport report) => report.Nodes.FirstOrDefault(node => node.Id == masterId)?.ConfigEpoch;
+
+        var wouldVote = reports.Where(report => report.SlotCount > 0).ToLookup(voter =>
+            voter.Nodes.Any(node => node.Id == candidate.Myself!.Id && node.MasterId == masterId)
+            && GetMasterEpoch(voter) <= GetMasterEpoch(candidate)
+            && voter.CurrentEpoch <= candidate.CurrentEpoch + 1);
+        return wouldVote[false].FirstOrDefault() is { } outdated && !candidate.IsMajority(wouldVote[true].Count())
+            ? $"{outdated.Endpoint} and {replica} do not agree on the roles and epochs yet"
+            : null;
+    }
+
     /// <summary>
     /// Returns the reason that a failover isn't complete yet, or null if it is. A failover is complete when every reachable node recognizes
     /// the new master and the old master, if reachable, replicates from it.

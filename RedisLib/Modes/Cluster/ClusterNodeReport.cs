@@ -35,6 +35,12 @@ internal sealed record ClusterNodeReport(
     /// <summary>Gets a value indicating whether the node reports <c>cluster_state:ok</c>.</summary>
     public bool IsStateOk => Info.TryGetValue("cluster_state", out var state) && state == "ok";
 
+    /// <summary>Gets the highest epoch that the node has seen.</summary>
+    public long CurrentEpoch => Info.GetNumber("cluster_current_epoch");
+
+    /// <summary>Returns whether a number of masters is a majority of those that own slots, as this node sees them.</summary>
+    public bool IsMajority(int masters) => masters > Nodes.Count(node => node.Slots.Count > 0) / 2;
+
     /// <summary>
     /// Queries cluster nodes in parallel. Replicas that are disconnected from their masters are also queried for the state of their data.
     /// </summary>
