@@ -142,9 +142,9 @@ internal sealed class Handover(TopologySpecification specification, Administered
         var hasGivenUp = isMaster && state == "no-failover";
         if (replica?.GetValueOrDefault("role") == "master")
         {
-            return hasGivenUp ? Outcome.TwoMasters
-                : isMaster || (old is null && !await HasExitedAsync(intent.OldMaster).ConfigureAwait(false)) ? Outcome.Pending
-                : Outcome.Swapped;
+            // Until FAILOVER has ended, the old master can still abort it and resume its role.
+            var hasEnded = old is null ? await HasExitedAsync(intent.OldMaster).ConfigureAwait(false) : state == "no-failover";
+            return !hasEnded ? Outcome.Pending : isMaster ? Outcome.TwoMasters : Outcome.Swapped;
         }
 
         if (hasGivenUp)
