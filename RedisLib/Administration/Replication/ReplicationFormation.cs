@@ -61,7 +61,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         return _current?.Contains(first) == true && masters.Exists(master => master.Endpoint == first)
             && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false)
             ? first
-            : copies.ChooseMaster(lastMaster: first, _current) ?? throw new RedisAdministrationException(copies.StaleDataError);
+            : copies.ChooseMaster(lastMaster: first, _current);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>

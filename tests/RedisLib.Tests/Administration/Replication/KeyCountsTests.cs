@@ -24,9 +24,9 @@ public sealed class KeyCountsTests
         Assert.Equal(Master, new KeyCounts([(Replica, replica), (Master, master)]).ChooseMaster(Master, [Master, Replica]));
 
     [Fact]
-    public void The_up_to_date_node_with_the_most_keys_is_chosen_if_the_last_master_lost_its_data() =>
+    public void An_up_to_date_node_is_chosen_if_the_last_master_lost_its_data() =>
         Assert.Equal(
-            Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 4), (Old, 1000)]).ChooseMaster(Master, [Master, Replica, Third]));
+            Replica, new KeyCounts([(Master, 0), (Replica, 5), (Third, 5), (Old, 1000)]).ChooseMaster(Master, [Master, Replica, Third]));
 
     [Fact]
     public void A_stale_node_is_not_chosen_even_if_it_was_the_last_master() =>
@@ -34,9 +34,18 @@ public sealed class KeyCountsTests
 
     [Fact]
     public void No_master_is_chosen_if_only_stale_nodes_have_data() =>
-        Assert.Null(new KeyCounts([(Master, 0), (Replica, 0), (Old, 1000)]).ChooseMaster(Master, [Master, Replica]));
+        AssertRejected($"Only {Old} holds data", new([(Master, 0), (Replica, 0), (Old, 1000)]), [Master, Replica]);
 
     [Fact]
-    public void The_node_with_the_most_keys_is_chosen_if_staleness_is_unknown() =>
-        Assert.Equal(Old, new KeyCounts([(Master, 0), (Replica, 5), (Old, 1000)]).ChooseMaster(Master, current: null));
+    public void No_master_is_chosen_if_the_up_to_date_nodes_differ() => AssertRejected(
+        $"{Replica} (keys: 5) and {Third} (keys: 4)", new([(Master, 0), (Replica, 5), (Third, 4)]), [Master, Replica, Third]);
+
+    [Fact]
+    public void No_master_is_chosen_among_differing_nodes_if_staleness_is_unknown() =>
+        AssertRejected($"{Replica} (keys: 5) and {Old} (keys: 1000)", new([(Master, 0), (Replica, 5), (Old, 1000)]), current: null);
+
+    private static void AssertRejected(string expected, KeyCounts counts, RedisEndpoint[]? current) => Assert.Contains(
+        expected,
+        Assert.Throws<RedisAdministrationException>(() => counts.ChooseMaster(Master, current)).Message,
+        StringComparison.Ordinal);
 }
