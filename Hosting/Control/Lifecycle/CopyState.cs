@@ -20,6 +20,9 @@ internal sealed record CopyState
     /// <summary>Gets a value indicating whether the append-only file has been rewritten since the last full synchronization.</summary>
     public bool IsSaved { get; private init; }
 
+    /// <summary>Gets a value indicating whether the node is a synchronized replica that would restart from an older file.</summary>
+    public bool IsSaving => !IsPrimary && HasSynchronized && !IsSaved;
+
     public bool HasAppendOnlyFile { get; private init; }
 
     public long Offset { get; private init; }

@@ -33,6 +33,7 @@ internal sealed partial class TopologyController
         var missing = _plan.Resource.NeedsOperator ? _guard.GetAwaitedPrimaries(observed) : _guard.GetMissingPrimaries(observed);
         var candidates = missing.SelectMany(primary => _guard.GetReplicas(observed, primary)).ToList();
         replica ??= candidates is [var best, ..] ? best : null;
+        await (replica is { } requested ? ThrowIfUnsavedAsync(requested, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
         if (_plan.Resource.NeedsOperator)
         {
             return await ChangeMasterAsync<IReplicationAdministrator>(
@@ -110,9 +111,26 @@ internal sealed partial class TopologyController
         var isSaved = await GroupBySavedAsync().ConfigureAwait(false);
         return !isSaved[false].Any() ? requested
             : isSaved[true].Any() ? isSaved[true].First()
-            : throw new RedisAdministrationException(
-                $"{isSaved[false].First()} can't be promoted until it has saved its data. Try again when it's healthy.");
+            : throw CreateUnsavedError(isSaved[false].First());
     }
+
+    /// <summary>Waits briefly for a replica to save its data, and throws if it hasn't.</summary>
+    private async Task ThrowIfUnsavedAsync(RedisEndpoint replica, CancellationToken cancellationToken)
+    {
+        if (_guard[replica].IsSaving)
+        {
+            await WaitUntilSavedAsync([replica], cancellationToken).ConfigureAwait(false);
+            await PollAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (_guard[replica].IsSaving)
+        {
+            throw CreateUnsavedError(replica);
+        }
+    }
+
+    private static RedisAdministrationException CreateUnsavedError(RedisEndpoint replica) =>
+        new($"{replica} can't be promoted until it has saved its data. Try again when it has rewritten its append-only file.");
 
     private Task ChangeWithClientsPausedAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken) =>
         _relay?.PauseDuringAsync(() => ChangeAsync(change, cancellationToken), cancellationToken) ?? ChangeAsync(change, cancellationToken);

@@ -134,6 +134,12 @@ internal sealed partial class TopologyController
             observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
         }
 
+        // After a crash, a replica that is still saving would restart as the primary with its old file.
+        while (_guard.GetReplicas(observed, primary).Any(replica => _guard[replica].IsSaving))
+        {
+            observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+
         if (_guard.GetMissingPrimaries(observed).Contains(primary)
             && _guard.GetReplicas(observed, primary).Where(replica => _guard[replica].HasSynchronized).ToList() is [var best, ..])
         {
@@ -170,8 +176,11 @@ internal sealed partial class TopologyController
             since = missing.ToDictionary(primary => primary, primary => since.GetValueOrDefault(primary, _time.GetTimestamp()));
             foreach (var primary in missing.Where(one => _time.GetElapsedTime(since[one]) > _plan.Resource.Settings.AvailabilityAfter))
             {
-                await PreferAvailabilityAsync(_guard.GetReplicas(observed, primary).First(), cancellationToken).ConfigureAwait(false);
-                since[primary] = _time.GetTimestamp();
+                if (_guard.GetReplicas(observed, primary).First() is var best && !_guard[best].IsSaving)
+                {
+                    await PreferAvailabilityAsync(best, cancellationToken).ConfigureAwait(false);
+                    since[primary] = _time.GetTimestamp();
+                }
             }
         }
     }

@@ -101,6 +101,11 @@ public sealed class PrimaryRecoveryTests
         await application.WaitForPropertyAsync(
             replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its data", StringComparison.Ordinal) == true);
         await AssertClosedAsync(application, replica, RedisMode.Sentinel);
+
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(
+            () => GetController(application).ForceFailOverAsync(node: null, application.Deadline));
+        Assert.Contains("until it has saved its data", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
