@@ -1,5 +1,8 @@
 # Resizes a cluster. The first node moves hash slots, and only while every remaining node is healthy.
 
+# A cluster has a master for each shard, so it has no primary Service.
+report_primary() { :; }
+
 # A failover needs a majority of the masters, so a cluster with fewer masters can't survive the loss of one.
 min_shards=3
 wanted_shards() {

@@ -118,6 +118,19 @@ public sealed class ClusterJoinScriptTests
             """));
 
     [Fact]
+    public async Task On_Kubernetes_the_first_master_applies_the_shape() =>
+        Assert.Equal("resize", await RunAsync($$"""
+            {{NodeScript.Read("shape.sh")}}
+            {{NodeScript.Read("cluster-resize.sh")}}
+            agent=. saved_shape_file=shape
+            query_server() { echo master; }
+            load_shape() { :; }
+            reconcile() { :; }
+            track() { echo "$1"; }
+            maintain_once
+            """));
+
+    [Fact]
     public async Task An_empty_node_is_not_made_a_replica_while_a_failed_owner_has_no_name() =>
         Assert.StartsWith(
             "wait waiting for node b",
