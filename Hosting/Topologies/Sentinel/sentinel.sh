@@ -60,7 +60,7 @@ max_quick_retries=25
 reconcile() {
   master=$(query_self sentinel get-master-addr-by-name "$service" | head -n 1)
   if [ -z "$master" ]; then
-    replies_to_ping PONG >/dev/null && master=$(find_master)
+    has_no_master && master=$(find_master)
     [ -n "$master" ] && monitor "$master" || return 1
   elif has_new_name "$master"; then
     query_self sentinel remove "$service" >/dev/null
@@ -69,6 +69,9 @@ reconcile() {
   apply_settings && repair_connections && forget_removed_nodes
 }
 forget_removed_nodes() { :; }
+
+# An empty reply may be a timeout. Configuring a sentinel that already has a master would release its hold.
+has_no_master() { query_self sentinel master "$service" | grep -q '^ERR No such master'; }
 monitor() { log "monitoring $1" && start_monitoring 127.0.0.1 "$1" >/dev/null; }
 
 # Resets this sentinel if it's connected to the wrong server. When a host name doesn't resolve, a sentinel connects to the last known IP
@@ -77,7 +80,7 @@ monitor() { log "monitoring $1" && start_monitoring 127.0.0.1 "$1" >/dev/null; }
 repair_connections() {
   runs=$({ master_field 127.0.0.1 ip runid && query_self sentinel replicas "$service" | sentinel_fields ip runid; } | compare_runs)
   mistaken=$(echo "$runs" | find_mistaken)
-  if [ -n "$mistaken" ] && [ "$(role_of "$master")" = master ] && ! master_field 127.0.0.1 flags | grep -q failover_in_progress; then
+  if [ -n "$mistaken" ] && [ "$(role_of "$master")" = master ] && master_field 127.0.0.1 flags | grep -qv failover_in_progress; then
     log "reconnecting, because another server replied for$mistaken" && query_self sentinel reset "$service" >/dev/null
   fi
   [ -z "$mistaken" ] && echo "$runs" | awk -v host="$master" '$1 == host && $2 == $3 { found = 1 } END { exit !found }'

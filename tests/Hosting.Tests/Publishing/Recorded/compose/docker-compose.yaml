@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: dae5ffa9
+      redis-topologies.script: "4ff77fd7"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
