@@ -70,7 +70,6 @@ internal sealed record Options
                 Only = "(published/(master-replica/redis7|sentinel/redis8|cluster/valkey9)/default/restart-primary"
                     + @"|local/sentinel/redis7/default/fail-over)\+normal",
                 Count = 8,
-                Minutes = 1.5,
             },
             rest),
         _ => throw new FormatException($"'{arguments[0]}' isn't an option, or its value is missing."),
