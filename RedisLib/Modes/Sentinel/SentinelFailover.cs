@@ -69,13 +69,18 @@ internal static class SentinelFailover
         report.Master is { } master && ((report.CurrentMaster != intent.NewMaster && master.ConfigEpoch > intent.Epoch)
             || (master.Endpoint == intent.NewMaster && report.IsFailingOver)));
 
-    /// <summary>Returns the node that took over in a planned failover that the sentinels weren't told about, or null.</summary>
+    /// <summary>Returns the master if a sentinel names one of its replicas instead, and won't be corrected by its peers.</summary>
+    /// <remarks>
+    /// This happens if the sentinels weren't told about a planned failover. It also happens if a second failover promotes the old master
+    /// before the leader of the first has finished. That sentinel then keeps its own result, with the epoch of the second failover.
+    /// </remarks>
     public static RedisEndpoint? FindUnannouncedMaster(IReadOnlyList<DataNodeReport> roles, IReadOnlyList<SentinelReport> sentinels)
     {
-        var named = SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster;
+        var epoch = sentinels.Max(report => report.Master?.ConfigEpoch);
+        var named = sentinels.Where(report => report.Master?.ConfigEpoch == epoch).Select(report => report.CurrentMaster).ToList();
         return !sentinels.Any(report => report.IsFailingOver)
             && roles.Where(report => report.Role?.Role == NodeRole.Master).ToList() is [var master]
-            && roles.Any(report => report.Endpoint == named && report.IsInSync && report.Role!.Master == master.Endpoint)
+            && roles.Any(report => named.Contains(report.Endpoint) && report.IsInSync && report.Role!.Master == master.Endpoint)
             ? master.Endpoint
             : null;
     }

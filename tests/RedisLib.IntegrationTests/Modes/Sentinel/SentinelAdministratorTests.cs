@@ -251,6 +251,27 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    public async Task Forming_again_reconciles_sentinels_that_name_different_masters_in_one_epoch()
+    {
+        await using var servers = await SentinelServers.StartAsync();
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await administrator.FormAsync(CancellationToken.None);
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await nodes.WaitUntilReadyAsync(nodes.Sentinels, CancellationToken.None);
+        var reports = await ReadSentinelsAsync(nodes, CancellationToken.None);
+        var hello = new SentinelHello(servers.Specification, nodes);
+        await Task.WhenAll(
+            hello.AnnounceAsync(servers.DataNodes[1].Endpoint, reports, report => report == reports[0]),
+            hello.AnnounceAsync(servers.DataNodes[0].Endpoint, reports, report => report != reports[0]));
+
+        await administrator.FormAsync(CancellationToken.None);
+
+        Assert.All(
+            await ReadSentinelsAsync(nodes, CancellationToken.None),
+            report => Assert.Equal(servers.DataNodes[0].Endpoint, report.CurrentMaster));
+    }
+
+    [Fact]
     public async Task A_dead_sentinel_degrades_the_topology()
     {
         await using var servers = await SentinelServers.StartAsync(replicas: 1);

@@ -63,6 +63,17 @@ public sealed class SentinelFailoverTests
         Assert.Null(SentinelFailover.FindUnannouncedMaster([Master(1), Master(2)], sentinels));
     }
 
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(3, false)]
+    public void A_master_is_announced_to_a_dissenting_sentinel_that_its_peers_cannot_overrule(long epoch, bool isAnnounced)
+    {
+        SentinelReport[] sentinels =
+            [SentinelAt(7, 2, [1], [8, 9], epoch), SentinelAt(8, 1, [2], [7, 9], epoch: 4), SentinelAt(9, 1, [2], [7, 8], epoch: 4)];
+
+        Assert.Equal(isAnnounced, SentinelFailover.FindUnannouncedMaster([Master(1, 2), Replica(2, of: 1)], sentinels) == At(1));
+    }
+
     private static string? GetFailoverError(DataNodeReport[] roles) => SentinelFailover.GetPendingReason(
         At(1), TopologyHealth.Unhealthy, roles, [SentinelAt(7, 2, [1], [8], epoch: 1), SentinelAt(8, 2, [1], [7], epoch: 1)]);
 }
