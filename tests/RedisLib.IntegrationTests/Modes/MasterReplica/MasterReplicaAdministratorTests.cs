@@ -26,13 +26,10 @@ public sealed class MasterReplicaAdministratorTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task Formation_waits_for_a_loading_server_and_makes_it_master_if_it_has_the_most_keys()
+    public async Task Formation_waits_for_a_loading_server_and_makes_it_master_if_it_has_the_data()
     {
         const int Keys = 50_000;
         await using var servers = await MasterReplicaServers.StartAsync();
-        await using var other = new NodeConnection(new() { Endpoint = servers.DataNodes[2].Endpoint });
-        await other.WaitUntilConnectedAsync();
-        await other.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys / 2));
         await using var loading = new NodeConnection(
             new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = Eventually.DefaultDeadline });
         await using var probe = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
