@@ -134,7 +134,7 @@ internal sealed partial class TopologyController
             observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
         }
 
-        // After a crash, a replica that is still saving would restart as the primary with its old file.
+        // Wait for the replicas to save their data. If one were promoted earlier and crashed, it would restart with outdated data.
         while (_guard.GetReplicas(observed, primary).Any(replica => _guard[replica].IsSaving))
         {
             observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);

@@ -54,7 +54,7 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
     private static string DescribeSizes(IEnumerable<(RedisEndpoint Node, long Keys)> nodes) =>
         string.Join(" and ", nodes.Select(count => $"{count.Node} (keys: {count.Keys})"));
 
-    /// <summary>Returns the error for lagging copies. It recommends none of several, because only the user can compare them.</summary>
+    /// <summary>Returns the error message for when only lagging nodes have data. The user must choose which node to keep.</summary>
     private string DescribeStaleData()
     {
         var (holders, remedy) = NodesWithKeys is [var only]

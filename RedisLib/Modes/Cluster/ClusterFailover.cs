@@ -47,8 +47,10 @@ internal static class ClusterFailover
             voter.Nodes.Any(node => node.Id == candidate.Myself!.Id && node.MasterId == masterId)
             && GetMasterEpoch(voter) <= GetMasterEpoch(candidate)
             && voter.CurrentEpoch <= candidate.CurrentEpoch + 1);
-        return wouldVote[false].FirstOrDefault() is { } outdated && !candidate.IsMajority(wouldVote[true].Count())
-            ? $"{outdated.Endpoint} and {replica} do not agree on the roles and epochs yet"
+
+        // Waiting can't help unless a majority responds. It would also delay a takeover, which needs no votes.
+        return candidate.IsMajority(wouldVote.Sum(voters => voters.Count())) && !candidate.IsMajority(wouldVote[true].Count())
+            ? $"{wouldVote[false].First().Endpoint} and {replica} do not agree on the roles and epochs yet"
             : null;
     }
 

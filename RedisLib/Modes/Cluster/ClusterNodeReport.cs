@@ -38,7 +38,7 @@ internal sealed record ClusterNodeReport(
     /// <summary>Gets the highest epoch that the node has seen.</summary>
     public long CurrentEpoch => Info.GetNumber("cluster_current_epoch");
 
-    /// <summary>Returns whether a number of masters is a majority of those that own slots, as this node sees them.</summary>
+    /// <summary>Returns whether <paramref name="masters"/> is more than half of the slot owners that this node knows.</summary>
     public bool IsMajority(int masters) => masters > Nodes.Count(node => node.Slots.Count > 0) / 2;
 
     /// <summary>

@@ -69,7 +69,7 @@ internal static class SentinelFailover
         report.Master is { } master && ((report.CurrentMaster != intent.NewMaster && master.ConfigEpoch > intent.Epoch)
             || (master.Endpoint == intent.NewMaster && report.IsFailingOver)));
 
-    /// <summary>Returns the master if a sentinel names one of its replicas instead, and won't be corrected by its peers.</summary>
+    /// <summary>Returns the actual master if a sentinel with the highest epoch reports a replica as the master; otherwise, null.</summary>
     /// <remarks>
     /// This happens if the sentinels weren't told about a planned failover. It also happens if a second failover promotes the old master
     /// before the leader of the first has finished. That sentinel then keeps its own result, with the epoch of the second failover.

@@ -49,6 +49,10 @@ public sealed class ClusterFailoverTests
     public void An_election_does_not_wait_for_a_minority_of_the_masters() =>
         Assert.Null(ClusterFailover.GetElectionBlocker([View(1), View(2), View(3), View(4, masterId: null)], At(2)));
 
+    [Fact]
+    public void A_takeover_does_not_wait_if_most_masters_are_down() =>
+        Assert.Null(ClusterFailover.GetElectionBlocker([UnresponsiveMaster, View(2), View(4, masterId: null)], At(2)));
+
     /// <summary>Returns one node's view of a cluster in which node 2 replicates node 1, and the other three nodes own slots.</summary>
     private static ClusterNodeReport View(int port, string? masterId = "id1", long masterEpoch = 1, long currentEpoch = 5) => new(
         At(port),
