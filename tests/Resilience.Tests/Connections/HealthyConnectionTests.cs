@@ -49,7 +49,9 @@ public sealed class HealthyConnectionTests
 
         var abandoned = await Task.Run(() =>
         {
-            var multiplexer = ConnectionMultiplexer.Connect(server.Endpoint.ToString());
+            // Each probe makes the client keep itself alive until its next heartbeat. By default, that can be nearly all of the time.
+            var multiplexer = ConnectionMultiplexer.Connect(
+                server.Endpoint.ToString(), options => options.HeartbeatInterval = TimeSpan.FromMilliseconds(50));
             Assert.NotNull(host.Watch(multiplexer));
             return new WeakReference(multiplexer);
         });
