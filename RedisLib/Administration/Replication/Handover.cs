@@ -15,6 +15,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
     /// <summary>The command that makes a replica acknowledge its replication offset immediately. It has no reply.</summary>
     private static readonly RedisCommand Acknowledge = RedisCommand.Create("REPLCONF", "GETACK", "*");
 
+    private static readonly RedisCommand Abort = RedisCommand.Create("FAILOVER", "ABORT");
     private static readonly RedisCommand Info = RedisCommand.Create("INFO", "replication");
 
     /// <summary>Swaps the roles. The operation can't be canceled, because the server would continue it.</summary>
@@ -119,9 +120,10 @@ internal sealed class Handover(TopologySpecification specification, Administered
                 return outcome == Outcome.TwoMasters ? $"{master} is still a master" : $"{target} is not known to be a master yet";
             }).ConfigureAwait(false);
         }
-        catch (RedisAdministrationException failure) when (outcome == Outcome.Unknown)
+        catch (RedisAdministrationException failure) when (outcome is Outcome.Unknown or Outcome.Unconfirmed)
         {
-            // Demote the old master before writes resume, because the replica may have been promoted.
+            // Demote the old master before writes resume, because the replica may have been promoted. REPLICAOF fails during a failover.
+            _ = await nodes.TrySendAsync(master, Abort, CancellationToken.None).ConfigureAwait(false);
             await DemoteAsync(intent).ConfigureAwait(false);
             throw new RedisAdministrationException(
                 $"{target} may have been promoted, so {master} was made its replica. Form the topology again when both respond.", failure);
@@ -144,7 +146,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         {
             // Until FAILOVER has ended, the old master can still abort it and resume its role.
             var hasEnded = old is null ? await HasExitedAsync(intent.OldMaster).ConfigureAwait(false) : state == "no-failover";
-            return !hasEnded ? Outcome.Pending : isMaster ? Outcome.TwoMasters : Outcome.Swapped;
+            return !hasEnded ? Outcome.Unconfirmed : isMaster ? Outcome.TwoMasters : Outcome.Swapped;
         }
 
         if (hasGivenUp)
@@ -158,7 +160,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
 
         if (replica is null && state == "failover-in-progress" && await HasExitedAsync(intent.NewMaster).ConfigureAwait(false))
         {
-            _ = await nodes[intent.OldMaster].SendAsync(RedisCommand.Create("FAILOVER", "ABORT")).ConfigureAwait(false);
+            _ = await nodes[intent.OldMaster].SendAsync(Abort).ConfigureAwait(false);
         }
 
         return Outcome.Pending;
@@ -205,6 +207,9 @@ internal sealed class Handover(TopologySpecification specification, Administered
         Pending,
         Swapped,
         Unchanged,
+
+        /// <summary>The replica was promoted, but the old master can still abort the failover.</summary>
+        Unconfirmed,
 
         /// <summary>The replica was promoted, but its reply was lost, so the old master has resumed its role.</summary>
         TwoMasters,

@@ -5,13 +5,46 @@ using TestServers;
 
 namespace RedisLib.IntegrationTests.Modes.MasterReplica;
 
-/// <summary>Tests a planned failover in which the connection between the master and its replica is reset.</summary>
+/// <summary>Tests a planned failover in which the connection between the master and its replica fails.</summary>
 public sealed class HandoverTests
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_broken_promotion_leaves_one_master_and_reports_which(bool isDelivered)
+    public Task A_broken_promotion_leaves_one_master_and_reports_it(bool isDelivered) => RunAsync(async (master, proxy, nodes, handOver) =>
+    {
+        proxy.Arm("FAILOVER", afterReply: isDelivered, () =>
+        {
+            proxy.ResetAll();
+            return Task.CompletedTask;
+        });
+
+        var isSwapped = await handOver();
+
+        var roles = await nodes.ReadRolesAsync(CancellationToken.None);
+        Assert.Matches("FAILOVER to .* aborted", master.Log);
+        Assert.Equal(isDelivered, isSwapped);
+        Assert.Equal(isDelivered ? proxy.Endpoint : master.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
+    });
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public Task The_old_master_cannot_resume_after_an_unconfirmed_promotion() => RunAsync(async (master, proxy, nodes, handOver) =>
+    {
+        var release = new TaskCompletionSource();
+        proxy.Arm("FAILOVER", afterReply: true, () => release.Task);
+        await Record.ExceptionAsync(handOver);
+
+        proxy.ResetAll();
+        release.SetResult();
+
+        await Eventually.Is(() => master.Log.Contains("aborted", StringComparison.Ordinal));
+        var roles = await nodes.ReadRolesAsync(CancellationToken.None);
+        Assert.Equal(proxy.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
+    });
+
+    /// <summary>Runs a test with a master, a proxy through which it reaches its replica, and a function that swaps their roles.</summary>
+    private static async Task RunAsync(Func<RedisProcess, TcpProxy, AdministeredNodes, Func<Task<bool>>, Task> test)
     {
         await using var master = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
         await using var replica = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
@@ -28,18 +61,7 @@ public sealed class HandoverTests
         var formation = new ReplicationFormation(specification, nodes);
         await formation.FollowAsync(master.Endpoint, CancellationToken.None);
         await formation.WaitUntilSyncedAsync(master.Endpoint, AdministeredNodes.StepTimeout, CancellationToken.None);
-        proxy.Arm("FAILOVER", afterReply: isDelivered, () =>
-        {
-            proxy.ResetAll();
-            return Task.CompletedTask;
-        });
-
-        var isSwapped = await new Handover(specification, nodes)
-            .TryRunAsync(new(master.Endpoint, proxy.Endpoint, Epoch: 0), Handover.CatchUpTimeout);
-
-        var roles = await nodes.ReadRolesAsync(CancellationToken.None);
-        Assert.Matches("FAILOVER to .* aborted", master.Log);
-        Assert.Equal(isDelivered, isSwapped);
-        Assert.Equal(isDelivered ? proxy.Endpoint : master.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
+        var intent = new PromotionIntent(master.Endpoint, proxy.Endpoint, Epoch: 0);
+        await test(master, proxy, nodes, () => new Handover(specification, nodes).TryRunAsync(intent, Handover.CatchUpTimeout));
     }
 }
