@@ -49,7 +49,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     {
         var dataNodes = nodes.ReadRolesAsync(cancellationToken);
         var sentinels = _steps.ReadAsync(cancellationToken);
-        return SentinelHealthEvaluator.Describe(await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false));
+        return SentinelHealthEvaluator.Describe(
+            await dataNodes.ConfigureAwait(false), await sentinels.ConfigureAwait(false), _steps.HandoverMilliseconds);
     }
 
     public async Task<FailoverResult> FailOverAsync(RedisEndpoint? replica, CancellationToken cancellationToken)

@@ -18,11 +18,18 @@ internal static class SentinelHealthEvaluator
         .ThenByDescending(group => group.Key.CurrentMaster == preferred)
         .FirstOrDefault()?.First();
 
-    public static TopologyDescription Describe(IReadOnlyList<DataNodeReport> dataNodes, IReadOnlyList<SentinelReport> sentinels)
+    /// <summary>Describes the topology.</summary>
+    /// <param name="dataNodes">The reports of the data nodes.</param>
+    /// <param name="sentinels">The reports of the sentinels.</param>
+    /// <param name="heldMilliseconds">Another down-after-milliseconds value that shows that a sentinel is held.</param>
+    public static TopologyDescription Describe(
+        IReadOnlyList<DataNodeReport> dataNodes,
+        IReadOnlyList<SentinelReport> sentinels,
+        long heldMilliseconds = SentinelInstance.HeldMilliseconds)
     {
         var newest = FindNewest(sentinels);
         var replication = ReplicationHealth.Describe(RedisMode.Sentinel, dataNodes, newest?.CurrentMaster);
-        var watchers = sentinels.Select(report => Describe(report, newest, dataNodes.Count, sentinels.Count)).ToList();
+        var watchers = sentinels.Select(report => Describe(report, newest, dataNodes.Count, sentinels.Count, heldMilliseconds)).ToList();
         var problems = replication.Problems.Concat(watchers.Where(node => node.Problem is not null).Select(node => node.Problem!)).ToList();
         if (newest is not null && replication.Masters is [var master] && master != newest.CurrentMaster)
         {
@@ -41,14 +48,14 @@ internal static class SentinelHealthEvaluator
         return replication with { Health = health, Problems = problems, Nodes = [.. replication.Nodes, .. watchers] };
     }
 
-    private static NodeDescription Describe(SentinelReport report, SentinelReport? newest, int dataNodes, int sentinels) => new(
+    private static NodeDescription Describe(SentinelReport report, SentinelReport? newest, int dataNodes, int sentinels, long held) => new(
         report.Endpoint,
         report.IsUp ? NodeRole.Sentinel : NodeRole.Unknown,
         report.CurrentMaster,
         [],
-        GetProblem(report, newest, dataNodes, sentinels));
+        GetProblem(report, newest, dataNodes, sentinels, held));
 
-    private static string? GetProblem(SentinelReport report, SentinelReport? newest, int dataNodes, int sentinels)
+    private static string? GetProblem(SentinelReport report, SentinelReport? newest, int dataNodes, int sentinels, long held)
     {
         if (report.Error is not null || report.Master is null)
         {
@@ -61,6 +68,7 @@ internal static class SentinelHealthEvaluator
             ? $"{report.Endpoint}: reports {report.CurrentMaster} as the master, but other sentinels report {newest.CurrentMaster}"
             : report.Master.IsDown ? $"{report.Endpoint}: reports that the master {report.CurrentMaster} is down"
             : (report.Master.IsMuted && !report.IsFailingOver) || report.Master.IsHeld
+                || report.Master.Number("down-after-milliseconds") == held
                 ? $"{report.Endpoint}: automatic failover is suspended for a planned failover or stop"
             : upReplicas < dataNodes - 1 ? $"{report.Endpoint}: sees {upReplicas} of {dataNodes - 1} replicas"
             : upSentinels < sentinels - 1 ? $"{report.Endpoint}: sees {upSentinels} of {sentinels - 1} other sentinels"

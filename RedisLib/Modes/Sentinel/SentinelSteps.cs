@@ -9,7 +9,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     private const string MutedCommand = "MUTED-SLAVEOF";
 
     /// <summary>Gets the down-after-milliseconds value for a planned failover. It matches the value in monitoring.sh.</summary>
-    private long HandoverMilliseconds => (long)(specification.DownAfter + AdministeredNodes.FailoverTimeout).TotalMilliseconds;
+    public long HandoverMilliseconds => (long)(specification.DownAfter + AdministeredNodes.FailoverTimeout).TotalMilliseconds;
 
     public Task<SentinelReport[]> ReadAsync(CancellationToken cancellationToken) =>
         SentinelReport.ReadAsync(nodes.SentinelConnections, specification.ServiceName, AdministeredNodes.ReplyTimeout, cancellationToken);
