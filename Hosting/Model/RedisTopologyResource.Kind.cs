@@ -137,7 +137,9 @@ public abstract partial class RedisTopologyResource
     /// </summary>
     /// <param name="directory">The persistent directory of the topology.</param>
     /// <param name="saved">The state that the previous run saved.</param>
-    internal virtual IReadOnlyDictionary<string, string> FindLostFiles(TopologyDirectory directory, PersistedState saved) =>
+    /// <param name="getVolumeName">Returns the name of a node's volume. It's null if the files are in the directory.</param>
+    internal virtual IReadOnlyDictionary<string, string> FindLostFiles(
+        TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
         ImmutableDictionary<string, string>.Empty;
 
     /// <summary>

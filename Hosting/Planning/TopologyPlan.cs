@@ -14,15 +14,22 @@ namespace RedisTopologies.Hosting.Planning;
 internal sealed class TopologyPlan
 {
     private readonly Dictionary<string, NodePorts> _ports;
+    private readonly Func<string, string> _generateVolumeName;
 
     /// <summary>Plans the nodes of a topology and reserves their ports.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="runtime">The plan for running the topology on this machine.</param>
     /// <param name="freePorts">The free ports that earlier plans took for the topology's nodes. Newly taken ports are added.</param>
+    /// <param name="generateVolumeName">Returns Aspire's default name for the data volume of a node.</param>
     /// <exception cref="DistributedApplicationException">The settings conflict with the persisted data.</exception>
-    public TopologyPlan(RedisTopologyResource topology, RuntimePlan runtime, Dictionary<string, NodePorts> freePorts)
+    public TopologyPlan(
+        RedisTopologyResource topology,
+        RuntimePlan runtime,
+        Dictionary<string, NodePorts> freePorts,
+        Func<string, string> generateVolumeName)
     {
         var settings = topology.Settings;
+        _generateVolumeName = generateVolumeName;
         (Resource, Decision, Directory, AnnounceAddress) = (topology, runtime.Decision, runtime.Directory, runtime.AnnounceAddress);
         IsPersistent = runtime.IsPersistent;
         Server = Decision.IsContainer ? ServerRelease.FromImage(settings.Image) : Machine.ServerProgram(Executable).Release;
@@ -172,13 +179,10 @@ internal sealed class TopologyPlan
     /// <summary>
     /// Returns the name of a container node's data volume. The volume is temporary unless the topology persists its data.
     /// </summary>
-    /// <param name="node">The container node.</param>
-    /// <param name="name">The name prefix for a persistent volume, or null to generate the name.</param>
-    public string GetVolumeName<T>(IResourceBuilder<T> node, string? name)
-        where T : IResource =>
-        !Directory.IsPersistent ? GetTemporaryVolumeName(node.Resource.Name)
-        : name is not null ? $"{name}-{node.Resource.Name}"
-        : VolumeNameGenerator.Generate(node, "data");
+    public string GetVolumeName(string node) =>
+        !Directory.IsPersistent ? GetTemporaryVolumeName(node)
+        : Resource.Settings.VolumeName is { } prefix ? $"{prefix}-{node}"
+        : _generateVolumeName(node);
 
     /// <summary>Returns the name of a node's temporary volume, which is deleted when this process exits.</summary>
     public string GetTemporaryVolumeName(string node) => TemporaryVolumes.GetName(Directory.Path, node);
@@ -213,9 +217,8 @@ internal sealed class TopologyPlan
         return saved with { Members = [.. saved.GetMembers().Except(gone)] };
     }
 
-    /// <summary>Returns the missing files, keyed by node name. Files in volumes can't be inspected.</summary>
-    private IReadOnlyDictionary<string, string> FindLostFiles(PersistedState? saved) =>
-        saved is null || (Decision.IsContainer && Resource.Settings.UseDataVolumes)
-            ? ImmutableDictionary<string, string>.Empty
-            : Resource.FindLostFiles(Directory, saved);
+    /// <summary>Returns the missing files or volumes, keyed by node name.</summary>
+    private IReadOnlyDictionary<string, string> FindLostFiles(PersistedState? saved) => saved is null
+        ? ImmutableDictionary<string, string>.Empty
+        : Resource.FindLostFiles(Directory, saved, Decision.IsContainer && Resource.Settings.UseDataVolumes ? GetVolumeName : null);
 }

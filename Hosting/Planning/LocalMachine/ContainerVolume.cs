@@ -16,8 +16,11 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
 
     /// <summary>Determines whether a volume exists.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
-    public static bool Exists(string name) =>
-        Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
+    public static bool Exists(string name) => ListVolumes().Contains(name, StringComparer.Ordinal);
+
+    /// <summary>Returns the names of all volumes.</summary>
+    /// <inheritdoc cref="Exists"/>
+    public static string[] ListVolumes() => Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries);
 
     /// <summary>Returns the name of a running container that has the volume or directory mounted, or null if there is none.</summary>
     /// <inheritdoc cref="Exists"/>

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Topologies.Cluster;
 
@@ -31,6 +33,22 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
         return missing
             .Where(node => others.Any(text => text is null || ListsNode(text, ports[node])))
             .ToDictionary(node => node, GetPath, StringComparer.Ordinal);
+    }
+
+    /// <summary>Returns the names of deleted volumes, keyed by node name, unless every node has lost its volume.</summary>
+    /// <remarks>The result is empty if the container runtime isn't running, because Aspire waits for it instead of failing.</remarks>
+    public static IReadOnlyDictionary<string, string> FindLostVolumes(PersistedState saved, Func<string, string> getVolumeName)
+    {
+        try
+        {
+            var (nodes, volumes) = (saved.GetMembers().ToArray(), ContainerVolume.ListVolumes());
+            var missing = nodes.Where(node => !volumes.Contains(getVolumeName(node), StringComparer.Ordinal)).ToArray();
+            return (missing.Length < nodes.Length ? missing : []).ToDictionary(node => node, getVolumeName, StringComparer.Ordinal);
+        }
+        catch (IOException)
+        {
+            return ImmutableDictionary<string, string>.Empty;
+        }
     }
 
     /// <summary>

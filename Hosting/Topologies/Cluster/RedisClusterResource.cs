@@ -78,6 +78,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
             Shards = masters,
         };
 
-    internal override IReadOnlyDictionary<string, string> FindLostFiles(TopologyDirectory directory, PersistedState saved) =>
-        new ClusterFiles(directory, saved).FindLost();
+    internal override IReadOnlyDictionary<string, string> FindLostFiles(
+        TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
+        getVolumeName is null ? new ClusterFiles(directory, saved).FindLost() : ClusterFiles.FindLostVolumes(saved, getVolumeName);
 }

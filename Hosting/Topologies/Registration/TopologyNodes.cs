@@ -34,7 +34,7 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         if (Plan is null)
         {
             LeavePortToOriginalContainer();
-            var plan = new TopologyPlan(topology, PlanRuntime(), _freePorts);
+            var plan = new TopologyPlan(topology, PlanRuntime(), _freePorts, GenerateVolumeName);
             foreach (var node in plan.Nodes.Concat(plan.DrillServers))
             {
                 Add(plan, node);
@@ -170,9 +170,12 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
         else
         {
             // Aspire recreates a container when it restarts, so even temporary data needs a volume to survive a node restart.
-            resource.WithVolume(plan.GetVolumeName(resource, topology.Settings.VolumeName), NodeConfiguration.ContainerDataDirectory);
+            resource.WithVolume(plan.GetVolumeName(node.Name), NodeConfiguration.ContainerDataDirectory);
         }
     }
+
+    private string GenerateVolumeName(string node) =>
+        VolumeNameGenerator.Generate(builder.CreateResourceBuilder(new ContainerResource(node)), "data");
 
     /// <summary>Starts a container node through the forwarder, which listens on the announced addresses inside the container.</summary>
     /// <remarks>This runs after the AppHost's code, so that it wraps an entrypoint that the AppHost has set.</remarks>

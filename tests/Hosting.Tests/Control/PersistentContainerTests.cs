@@ -50,6 +50,37 @@ public sealed class PersistentContainerTests : IDisposable
 
     [ContainerFact]
     [Trait("Tier", "Nightly")]
+    public async Task A_cluster_primary_whose_volume_was_deleted_does_not_empty_its_replica()
+    {
+        const string Key = "{bbb}key";
+        var prefix = $"redis-topologies-test-{Guid.NewGuid():N}";
+        Task<TestApplication> StartClusterAsync() => TestApplication.StartAsync(
+            builder => builder.AddRedisCluster("kept").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithDataVolume(prefix),
+            RedisRuntime.Container);
+
+        try
+        {
+            await using (var first = await StartClusterAsync())
+            {
+                _stateDirectory = first.Resource<RedisTopologyResource>("kept").Settings.DataDirectory;
+                await first.RunAsync("kept-1", "SET", Key, "value");
+            }
+
+            await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-1");
+
+            await using var second = await StartClusterAsync();
+            await using var client = await second.ConnectAsync("kept");
+            Assert.Equal("value", (await client.ExecuteAsync(RedisCommand.Create("GET", Key), second.Deadline)).AsString());
+        }
+        finally
+        {
+            await ContainerEngine.RunAsync(
+                ["volume", "rm", .. (await VolumesAsync()).Where(name => name.StartsWith(prefix, StringComparison.Ordinal))]);
+        }
+    }
+
+    [ContainerFact]
+    [Trait("Tier", "Nightly")]
     public async Task Data_in_a_directory_survives_a_restart_without_any_volume()
     {
         var before = await VolumesAsync();
