@@ -97,6 +97,16 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
         return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
     }
 
+    /// <summary>Records that a node was stopped. Unless it's the master, it misses all later writes.</summary>
+    public void RecordStop(string node)
+    {
+        lock (_gate)
+        {
+            _state = node == Master ? _state : _state with { Current = _state.Current.Remove(node) };
+            Save();
+        }
+    }
+
     /// <summary>Saves the node that is about to be promoted, so that the next run starts from it if the AppHost is killed.</summary>
     /// <param name="successor">The name of the node, or null if the promotion was abandoned.</param>
     /// <param name="epoch">The sentinels' configuration epoch, or 0.</param>

@@ -86,7 +86,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
                 ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
                 : plan.Resource.Settings.GetExtraLines(),
         };
-        if (isClosed && IsFormed && plan.Resource.PromotionSetting is { } setting)
+        if (isClosed && IsFormed && plan.Resource.PromotionSetting is { } setting && NodeSwitch.CanStartClosed(plan.Resource.Settings))
         {
             configuration = configuration with { Extra = [.. configuration.Extra, new(setting.Name, setting.Closed)] };
         }

@@ -32,7 +32,9 @@ internal sealed partial class TopologyController
         var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
         var missing = _plan.Resource.NeedsOperator ? _guard.GetAwaitedPrimaries(observed) : _guard.GetMissingPrimaries(observed);
         var candidates = missing.SelectMany(primary => _guard.GetReplicas(observed, primary)).ToList();
-        replica ??= candidates is [var best, ..] ? best : null;
+        replica ??= candidates is [var best, ..] ? best
+            : _plan.Resource.NeedsOperator ? await AvoidUnsavedAsync(requested: null, cancellationToken).ConfigureAwait(false)
+            : null;
         await (replica is { } requested ? ThrowIfUnsavedAsync(requested, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
         if (_plan.Resource.NeedsOperator)
         {

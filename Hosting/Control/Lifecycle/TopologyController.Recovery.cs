@@ -37,7 +37,9 @@ internal sealed partial class TopologyController
         try
         {
             await PrepareStopAsync(GetEndpoint(node), cancellationToken).ConfigureAwait(false);
-            return result = await stop().ConfigureAwait(false);
+            result = await stop().ConfigureAwait(false);
+            _masterTracker.RecordStop(node.Name);
+            return result;
         }
         finally
         {

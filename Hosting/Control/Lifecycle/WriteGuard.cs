@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
@@ -19,7 +20,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     private readonly NodeSwitch[] _settings = GetSettings(plan);
 
     /// <summary>The run ID that each node had when its writes were last found to be enabled.</summary>
-    private readonly Dictionary<RedisEndpoint, string?> _openRuns = [];
+    private readonly ConcurrentDictionary<RedisEndpoint, string?> _openRuns = [];
 
     /// <summary>Returns the redis.conf lines that disable writes on a node that starts as a primary. The result can be empty.</summary>
     /// <param name="plan">The plan of the topology.</param>
@@ -30,7 +31,6 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             : [];
 
     /// <summary>Enables writes on replicas and on a confirmed primary, and reports an unconfirmed primary as unhealthy.</summary>
-    /// <remarks>Calls must be serialized.</remarks>
     /// <param name="observed">An observation of the formed topology.</param>
     /// <param name="getRunId">Returns the ID of a node's current run.</param>
     public async Task<TopologyDescription> InspectAsync(TopologyDescription observed, Func<RedisEndpoint, string?> getRunId)
@@ -62,14 +62,10 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     }
 
     /// <summary>Returns whether the guard applies. It requires master-replica or Sentinel nodes that accept <c>CONFIG SET</c>.</summary>
-    /// <remarks>
-    /// Persistent containers are excluded because they can start without an AppHost. An ACL file, an included file, or rules for the
-    /// default user can deny <c>CONFIG</c>.
-    /// </remarks>
+    /// <remarks>Persistent containers are excluded because they can start without an AppHost.</remarks>
     private static bool IsEnabled(TopologyPlan plan) =>
         (plan.Resource.NeedsOperator || plan.Resource.ServiceName is not null) && !plan.IsPersistent
-        && !plan.Resource.Settings.Configuration.Exists(line => line.Key.ToUpperInvariant() is "ACLFILE" or "INCLUDE"
-            || $"{line.Key} {line.Value} ".StartsWith("user default ", StringComparison.OrdinalIgnoreCase));
+        && NodeSwitch.CanStartClosed(plan.Resource.Settings);
 
     private static NodeSwitch[] GetSettings(TopologyPlan plan) => !IsEnabled(plan) ? [] :
     [

@@ -6,6 +6,14 @@ namespace RedisTopologies.Hosting.Model.Configuration;
 /// <param name="Open">The value that the AppHost configured, or the server's default.</param>
 internal sealed record NodeSwitch(string Name, string Closed, string Open)
 {
+    /// <summary>
+    /// Returns whether a node can start closed. An ACL file, an included file, or rules for the default user can deny <c>CONFIG</c>, and
+    /// the node would then never be opened.
+    /// </summary>
+    public static bool CanStartClosed(TopologySettings settings) => !settings.Configuration.Exists(line =>
+        line.Key.ToUpperInvariant() is "ACLFILE" or "INCLUDE"
+        || $"{line.Key} {line.Value} ".StartsWith("user default ", StringComparison.OrdinalIgnoreCase));
+
     /// <summary>Creates the setting, or returns null if the AppHost has renamed <c>CONFIG</c>, which is needed to change it.</summary>
     public static NodeSwitch? Create(TopologySettings settings, string name, string closed, string defaultValue)
     {

@@ -91,21 +91,66 @@ public sealed class PrimaryRecoveryTests
     {
         await using var application = await StartAsync(RedisMode.Sentinel);
         var replica = GetReplica(application);
-        await application.RunAsync(Primary, "MSET", "a", 1, "b", 2);
-
-        // A new replication history forces a full synchronization, and the delay keeps the rewrite that follows from finishing.
-        await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
-        await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
-        await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
-
-        await application.WaitForPropertyAsync(
-            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its data", StringComparison.Ordinal) == true);
+        await KeepUnsavedAsync(application, replica);
         await AssertClosedAsync(application, replica, RedisMode.Sentinel);
 
         await application.ExecuteAsync(Primary, CommandNames.Kill);
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(
             () => GetController(application).ForceFailOverAsync(node: null, application.Deadline));
         Assert.Contains("until it has saved its data", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_forced_failover_chooses_a_replica_that_has_saved_its_data()
+    {
+        await using var application = await StartAsync(RedisMode.MasterReplica, replicas: 2);
+        await KeepUnsavedAsync(application, "cache-2");
+        await WaitAsync(application, now => now.Nodes.Count(node => node.Problem is not null) == 1);
+
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+        await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
+
+        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription("cache-3")!.Role);
+    }
+
+    [Fact]
+    public async Task A_stopped_replica_is_saved_as_stale_immediately()
+    {
+        using var data = new TemporaryDirectory();
+        await using var application = await StartAsync(RedisMode.MasterReplica, topology => topology.WithDataDirectory(data.Path));
+
+        await application.ExecuteAsync(GetReplica(application), KnownResourceCommands.StopCommand);
+
+        Assert.Equal([Primary], PersistedState.Parse(await File.ReadAllTextAsync(Path.Combine(data.Path, "topology.json"))).Current);
+    }
+
+    [Fact]
+    public async Task A_restarted_replica_that_denies_CONFIG_can_still_be_promoted()
+    {
+        await using var application = await StartAsync(RedisMode.Cluster, topology => topology
+            .WithPassword(topology.ApplicationBuilder.AddParameter("password", TestApplication.Password, secret: true))
+            .WithRedisConfiguration("user", $"default on >{TestApplication.Password} ~* &* +@all -config"));
+        var replica = GetReplica(application);
+        await application.ExecuteAsync(replica, KnownResourceCommands.RestartCommand);
+        await application.WaitUntilHealthyAsync(replica);
+        await WaitUntilHealthyAsync(application);
+
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+
+        await application.WaitForRoleAsync(replica, "master");
+    }
+
+    [Fact]
+    public async Task A_sentinel_that_missed_the_end_of_a_handover_gets_its_detection_time_back()
+    {
+        await using var application = await StartAsync(RedisMode.Sentinel);
+        var topology = application.Services.Running("cache").Plan.Resource;
+        var (service, normal) = (topology.ServiceName!, (long)topology.Settings.DownAfter.TotalMilliseconds);
+
+        await application.RunAsync("cache-sentinel-1", "SENTINEL", "SET", service, "down-after-milliseconds", normal + 20_000);
+
+        await Eventually.Is(async () => (await application.RunAsync("cache-sentinel-1", "SENTINEL", "MASTER", service))
+            .AsMap()["down-after-milliseconds"].AsString() == $"{normal}");
     }
 
     [Fact]
@@ -167,14 +212,15 @@ public sealed class PrimaryRecoveryTests
         (await Assert.ThrowsAnyAsync<RedisException>(() => application.RunAsync(node, "SET", Key, "lost"))).Message,
         StringComparison.Ordinal);
 
-    private static Task<TestApplication> StartAsync(RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null) =>
+    private static Task<TestApplication> StartAsync(
+        RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null, int replicas = 1) =>
         TestApplication.StartAsync(builder =>
         {
             IResourceBuilder<RedisTopologyResource> topology = mode switch
             {
-                RedisMode.Sentinel => builder.AddRedisSentinel("cache", replicas: 1),
+                RedisMode.Sentinel => builder.AddRedisSentinel("cache", replicas),
                 RedisMode.Cluster => builder.AddRedisCluster("cache"),
-                _ => builder.AddRedisReplication("cache", replicas: 1),
+                _ => builder.AddRedisReplication("cache", replicas),
             };
             configure?.Invoke(topology);
             return topology.WithRuntime(RedisRuntime.Process).WithRedisConfiguration("enable-debug-command", "local");
@@ -199,6 +245,17 @@ public sealed class PrimaryRecoveryTests
         await application.ExecuteAsync(Primary, CommandNames.Kill);
         await application.ExecuteAsync(replica, KnownResourceCommands.StartCommand);
         return replica;
+    }
+
+    /// <summary>Forces a full synchronization, and keeps the replica from finishing the rewrite that follows it.</summary>
+    private static async Task KeepUnsavedAsync(TestApplication application, string replica)
+    {
+        await application.RunAsync(Primary, "MSET", "a", 1, "b", 2);
+        await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
+        await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
+        await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
+        await application.WaitForPropertyAsync(
+            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its data", StringComparison.Ordinal) == true);
     }
 
     private static async Task StopAsync(TestApplication application, string node)
