@@ -59,11 +59,13 @@ internal static class OperatorCommands
         {
             var result = await controller.ForceFailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
-            return CommandResults.Success(
-                $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated."
+            var message = $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated."
                 + (topology.Resource.NeedsOperator
                     ? $" If {before} is still running, it accepts writes as a second master until you run '{Demote}' on it."
-                    : string.Empty));
+                    : string.Empty);
+
+            // The Aspire CLI prints only the result, not the message.
+            return CommandResults.Success(message, message, CommandResultFormat.Text);
         }
         catch (RedisException exception)
         {

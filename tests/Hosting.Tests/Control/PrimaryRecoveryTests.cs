@@ -25,6 +25,9 @@ public sealed class PrimaryRecoveryTests
         var replica = await RestartStaleReplicaFirstAsync(application);
         await WaitUntilAwaitedAsync(application);
         await AssertClosedAsync(application, replica, mode);
+        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(
+            () => GetController(application).FailOverAsync(node: null, application.Deadline));
+        Assert.Contains(OperatorCommands.ForceFailOver, refusal.Message, StringComparison.Ordinal);
 
         await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
         await WaitUntilHealthyAsync(application);
