@@ -46,6 +46,7 @@ public sealed class DifferentialTests
         async Task CompareAsync(string name, Func<TwoInstances, Task<string?>> step)
         {
             var outcomes = await Task.WhenAll(step(plain), step(guarded));
+            await Task.WhenAll(plain.WaitForTagsAsync(), guarded.WaitForTagsAsync());
             history.Add($"{name}: {outcomes[0] ?? "nothing"}");
             Assert.True(
                 outcomes[0] == outcomes[1], $"Seed {seed}\n{string.Join('\n', history)}, but {outcomes[1] ?? "nothing"} with the package");

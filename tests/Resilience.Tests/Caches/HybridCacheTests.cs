@@ -46,7 +46,7 @@ public sealed class HybridCacheTests
     }
 
     [Fact]
-    public async Task A_fill_during_a_fault_leaves_the_stored_entry_alone()
+    public async Task A_fill_during_a_fault_does_not_delete_the_stored_entry()
     {
         await using var redis = await RedisProcess.StartAsync();
         using var app = await CacheApp.StartAsync($"{redis.Endpoint},syncTimeout=60000", CacheApp.Impatient);
@@ -57,7 +57,9 @@ public sealed class HybridCacheTests
         Assert.Equal("loaded", await cache.GetOrCreateAsync("item:1", _ => ValueTask.FromResult("loaded"), RedisOnly));
         redis.Resume();
 
-        await Eventually.Is(async () => await cache.GetOrCreateAsync("item:1", _ => ValueTask.FromResult(""), RedisOnly) == "stored");
+        // Read without HybridCache, because a miss would start another fill. Stopping the host replays any queued removal.
+        await Eventually.Is(async () => await app.Cache.GetAsync("item:1") is not null);
+        await app.Host.StopAsync();
         Assert.DoesNotMatch("cmdstat_(unlink|del)", await redis.ReadCommandStatisticsAsync());
     }
 

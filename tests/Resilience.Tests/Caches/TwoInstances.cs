@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -83,9 +84,10 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         await app.Host.StartAsync();
         await ConnectAsync(app);
 
-        // Connect the cache, and then create HybridCache. It reads the "*" tag's marker in the background.
+        // Connect the cache, and then create HybridCache. It reads the "*" tag's marker in the background. If that read fails, every entry
+        // that was stored before then is invalid.
         await GetAsync(instance, "first");
-        await GetWildcardRead(Hybrid(instance));
+        await GetField<Task>(Hybrid(instance), "_globalInvalidateTimestamp");
         return await GetAsync(instance, "second");
     }
 
@@ -135,6 +137,10 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         return null;
     }
 
+    /// <summary>Waits for HybridCache's background reads of tags. Until a tag is read, its entries in memory count as misses.</summary>
+    public Task WaitForTagsAsync() => Task.WhenAll(Enumerable.Range(0, _apps.Length)
+        .SelectMany(instance => GetField<ConcurrentDictionary<string, Task<long>>>(Hybrid(instance), "_tagInvalidationTimes").Values));
+
     public async ValueTask DisposeAsync()
     {
         Array.ForEach(_apps, app => app.Dispose());
@@ -156,14 +162,14 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         }
     }
 
-    /// <summary>Returns HybridCache's read of the "*" tag. If the read fails, every entry that was stored before then is invalid.</summary>
-    private static Task GetWildcardRead(HybridCache cache)
+    private static T GetField<T>(HybridCache cache, string name)
+        where T : class
     {
         // The package wraps the cache, in a derived class if the cache has newer overloads.
         var fields = new[] { cache.GetType(), cache.GetType().BaseType! }
             .SelectMany(type => type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic)).ToList();
-        return fields.Find(field => field.Name == "_globalInvalidateTimestamp")?.GetValue(cache) as Task
-            ?? GetWildcardRead(fields.Select(field => field.GetValue(cache)).OfType<HybridCache>().First());
+        return fields.Find(field => field.Name == name)?.GetValue(cache) as T
+            ?? GetField<T>(fields.Select(field => field.GetValue(cache)).OfType<HybridCache>().First(), name);
     }
 
     private HybridCache Hybrid(int instance) => _apps[instance].Get<HybridCache>();
