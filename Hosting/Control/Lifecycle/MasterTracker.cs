@@ -97,7 +97,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
         return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
     }
 
-    /// <summary>Records that a node was stopped. Unless it's the master, it misses all later writes.</summary>
+    /// <summary>Marks a stopped replica as stale, because it doesn't receive later writes. A stopped master stays current.</summary>
     public void RecordStop(string node)
     {
         lock (_gate)

@@ -64,7 +64,7 @@ internal static class OperatorCommands
                     ? $" If {before} is still running, it accepts writes as a second master until you run '{Demote}' on it."
                     : string.Empty);
 
-            // The Aspire CLI prints only the result, not the message.
+            // Also return the message as the command's result data, because the Aspire CLI doesn't print success messages.
             return CommandResults.Success(message, message, CommandResultFormat.Text);
         }
         catch (RedisException exception)

@@ -7,8 +7,8 @@ namespace RedisTopologies.Hosting.Model.Configuration;
 internal sealed record NodeSwitch(string Name, string Closed, string Open)
 {
     /// <summary>
-    /// Returns whether a node can start closed. An ACL file, an included file, or rules for the default user can deny <c>CONFIG</c>, and
-    /// the node would then never be opened.
+    /// Returns whether a node can start with a restriction that the AppHost later removes with <c>CONFIG SET</c>. An ACL file, an included
+    /// file, or rules for the default user can deny that command.
     /// </summary>
     public static bool CanStartClosed(TopologySettings settings) => !settings.Configuration.Exists(line =>
         line.Key.ToUpperInvariant() is "ACLFILE" or "INCLUDE"

@@ -122,7 +122,8 @@ internal sealed class Handover(TopologySpecification specification, Administered
         }
         catch (RedisAdministrationException failure) when (outcome is Outcome.Unknown or Outcome.Unconfirmed)
         {
-            // Demote the old master before writes resume, because the replica may have been promoted. REPLICAOF fails during a failover.
+            // Demote the old master before writes resume, because the replica may have been promoted.
+            // Abort the failover first, because the server rejects REPLICAOF while one is in progress.
             _ = await nodes.TrySendAsync(master, Abort, CancellationToken.None).ConfigureAwait(false);
             await DemoteAsync(intent).ConfigureAwait(false);
             throw new RedisAdministrationException(

@@ -21,7 +21,7 @@ internal static class SentinelHealthEvaluator
     /// <summary>Describes the topology.</summary>
     /// <param name="dataNodes">The reports of the data nodes.</param>
     /// <param name="sentinels">The reports of the sentinels.</param>
-    /// <param name="heldMilliseconds">Another down-after-milliseconds value that shows that a sentinel is held.</param>
+    /// <param name="heldMilliseconds">The down-after-milliseconds value that a planned failover sets temporarily.</param>
     public static TopologyDescription Describe(
         IReadOnlyList<DataNodeReport> dataNodes,
         IReadOnlyList<SentinelReport> sentinels,

@@ -137,7 +137,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         return null;
     }
 
-    /// <summary>Waits for HybridCache's background reads of tags. Until a tag is read, its entries in memory count as misses.</summary>
+    /// <summary>Waits until HybridCache has read each tag's invalidation time. Until then, it ignores entries with that tag.</summary>
     public Task WaitForTagsAsync() => Task.WhenAll(Enumerable.Range(0, _apps.Length)
         .SelectMany(instance => GetField<ConcurrentDictionary<string, Task<long>>>(Hybrid(instance), "_tagInvalidationTimes").Values));
 

@@ -49,7 +49,8 @@ public sealed class HealthyConnectionTests
 
         var abandoned = await Task.Run(() =>
         {
-            // Each probe makes the client keep itself alive until its next heartbeat. By default, that can be nearly all of the time.
+            // After each watchdog probe, the multiplexer holds a strong reference to itself until its next heartbeat.
+            // Use a short heartbeat interval so that it can be collected between probes.
             var multiplexer = ConnectionMultiplexer.Connect(
                 server.Endpoint.ToString(), options => options.HeartbeatInterval = TimeSpan.FromMilliseconds(50));
             Assert.NotNull(host.Watch(multiplexer));

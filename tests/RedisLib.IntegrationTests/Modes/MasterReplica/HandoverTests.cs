@@ -43,7 +43,7 @@ public sealed class HandoverTests
         Assert.Equal(proxy.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
     });
 
-    /// <summary>Runs a test with a master, a proxy through which it reaches its replica, and a function that swaps their roles.</summary>
+    /// <summary>Starts a master and a replica behind a proxy, and runs a test. The test's last argument performs the failover.</summary>
     private static async Task RunAsync(Func<RedisProcess, TcpProxy, AdministeredNodes, Func<Task<bool>>, Task> test)
     {
         await using var master = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
