@@ -121,33 +121,42 @@ internal sealed partial class TopologyController
             return;
         }
 
-        // A replica that is running but doesn't respond may have the best copy, and would copy this node when it resumes.
-        var start = _time.GetTimestamp();
-        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
-        string? logged = null;
-        while (_guard.LacksPrimary(observed) && FindUnresponsiveReplica(observed, primary) is { } awaited
-            && !(_time.GetElapsedTime(start) > settings.AvailabilityAfter))
-        {
-            if (awaited != logged)
-            {
-                HostingLog.WaitingForReplica(_logger, _plan.Name, node.Name, logged = awaited);
-            }
-
-            observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
-        }
-
-        // Wait for the replicas to save their data. If one were promoted earlier and crashed, it would restart with outdated data.
-        while (_guard.GetReplicas(observed, primary).Any(replica => _guard[replica].IsSaving))
-        {
-            observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
-        }
-
+        var observed = await WaitForReplicasAsync(node, cancellationToken).ConfigureAwait(false);
         if (_guard.GetMissingPrimaries(observed).Contains(primary)
             && _guard.GetReplicas(observed, primary).Where(replica => _guard[replica].HasSynchronized).ToList() is [var best, ..])
         {
             // Don't wait for other changes. A resize that is in progress may be waiting for this node.
             await RunPromotionAsync(() => ((IRecoveryAdministrator)Observer.Administrator).PromoteAsync(best, cancellationToken))
                 .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns the first observation in which the running replicas of a primary respond and have saved their data.</summary>
+    /// <remarks>
+    /// A replica that doesn't respond may have the best copy, and would copy the primary when it resumes. A replica that is still saving
+    /// would restart with outdated data if it were promoted and then crashed.
+    /// </remarks>
+    private async Task<TopologyDescription> WaitForReplicasAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    {
+        var (primary, start) = (GetEndpoint(node), _time.GetTimestamp());
+        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
+        string? logged = null;
+        while (true)
+        {
+            var awaited = _guard.LacksPrimary(observed) && !(_time.GetElapsedTime(start) > _plan.Resource.Settings.AvailabilityAfter)
+                ? FindUnresponsiveReplica(observed, primary)
+                : null;
+            if (awaited is null && !_guard.GetReplicas(observed, primary).Any(replica => _guard[replica].IsSaving))
+            {
+                return observed;
+            }
+
+            if (awaited is not null && awaited != logged)
+            {
+                HostingLog.WaitingForReplica(_logger, _plan.Name, node.Name, logged = awaited);
+            }
+
+            observed = await Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
         }
     }
 

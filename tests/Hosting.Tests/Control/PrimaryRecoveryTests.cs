@@ -104,6 +104,32 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
+    public async Task A_primary_without_its_data_waits_for_a_saving_replica_that_stops_responding()
+    {
+        await using var application = await StartAsync(RedisMode.MasterReplica);
+        var (replica, observer) = (GetReplica(application), GetController(application).Observer);
+        await application.RunAsync(Primary, "SET", Key, "new");
+        await application.RunAsync(Primary, "CONFIG", "SET", "appendonly", "no");
+        await KeepUnsavedAsync(application, replica);
+        await application.ExecuteAsync(Primary, CommandNames.Kill);
+
+        // Let the primary see that the replica is saving before the replica is paused.
+        var start = application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+        await application.WaitForStateAsync(Primary, KnownResourceStates.Starting);
+        await observer.NextAsync(Timeout.InfiniteTimeSpan, application.Deadline);
+        await observer.NextAsync(Timeout.InfiniteTimeSpan, application.Deadline);
+        await application.ExecuteAsync(replica, CommandNames.Pause);
+        await Eventually.Is(() => application.Report.Contains($"until its replica {replica} responds", StringComparison.Ordinal));
+
+        // Turning off the AOF ends the rewrite.
+        await application.ExecuteAsync(replica, CommandNames.Resume);
+        await application.RunAsync(replica, "CONFIG", "SET", "appendonly", "no");
+        await start;
+        await application.WaitForRoleAsync(Primary, "replica");
+        Assert.Equal("new", await GetAsync(application));
+    }
+
+    [Fact]
     public async Task A_forced_failover_chooses_a_replica_that_has_saved_its_data()
     {
         await using var application = await StartAsync(RedisMode.MasterReplica, replicas: 2);
