@@ -103,7 +103,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
         await PollAsync(intent, () => TryStartAsync(intent, limit)).ConfigureAwait(false);
 
-        var outcome = Outcome.Pending;
+        var (outcome, mayBePromoted) = (Outcome.Pending, false);
         try
         {
             await PollAsync(intent, async () =>
@@ -115,12 +115,14 @@ internal sealed class Handover(TopologySpecification specification, Administered
                     return null;
                 }
 
+                // Remember the doubt, because a later poll that gets no replies looks like a failover that is still pending.
+                mayBePromoted |= outcome != Outcome.Pending;
                 await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
                 await (outcome == Outcome.TwoMasters ? DemoteAsync(intent) : Task.CompletedTask).ConfigureAwait(false);
                 return outcome == Outcome.TwoMasters ? $"{master} is still a master" : $"{target} is not known to be a master yet";
             }).ConfigureAwait(false);
         }
-        catch (RedisAdministrationException failure) when (outcome is Outcome.Unknown or Outcome.Unconfirmed)
+        catch (RedisAdministrationException failure) when (mayBePromoted)
         {
             // Demote the old master before writes resume, because the replica may have been promoted.
             // Abort the failover first, because the server rejects REPLICAOF while one is in progress.
