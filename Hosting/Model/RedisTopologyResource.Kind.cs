@@ -5,6 +5,7 @@ using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -141,6 +142,12 @@ public abstract partial class RedisTopologyResource
     internal virtual IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
         ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>
+    /// Gets the function that looks for those files inside the existing volumes, and returns the nodes that have lost them. It's null if
+    /// the topology has no required files.
+    /// </summary>
+    internal virtual Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>>? FindEmptyVolumes => null;
 
     /// <summary>
     /// Determines whether an unhealthy topology should be formed again. By default, this is the case when all nodes are responding.

@@ -197,6 +197,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             await _dashboard.SetStateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
             await eventing.PublishAsync(new BeforeResourceStartedEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
+            await VolumeCheck.RunAsync(_plan, cancellationToken).ConfigureAwait(false);
             _masterTracker.Save();
         }
     }

@@ -12,6 +12,9 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <summary>The timeout for container runtime commands. It is long enough to pull the image or copy several gigabytes.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>The errors with which the versions of Docker and Podman report that a file to copy doesn't exist.</summary>
+    private static readonly string[] MissingFileErrors = ["Could not find the file", "No such container:path", "could not be found on"];
+
     private string Image => DefaultRegistry.Qualify(image).ToString();
 
     /// <summary>Determines whether a volume exists.</summary>
@@ -37,21 +40,22 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <inheritdoc cref="Exists"/>
     public static string[] ReadFromContainer(string name, string path)
     {
-        if (Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim() is not { Length: > 0 } container)
-        {
-            return [];
-        }
+        var container = Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim();
+        return container.Length == 0 ? [] : ReadLines(container, path);
+    }
 
-        var directory = Directory.CreateTempSubdirectory();
+    /// <summary>Reads a file from the volume. The container isn't started, so its image doesn't need a shell.</summary>
+    /// <returns>The text of the file, or null if the file doesn't exist.</returns>
+    /// <inheritdoc cref="Exists"/>
+    public string? Read(string file)
+    {
         try
         {
-            var copy = Path.Combine(directory.FullName, "copy");
-            Run("cp", $"{container}:{path}", copy);
-            return File.ReadAllLines(copy);
+            return string.Join('\n', WithContainer(container => ReadLines(container, $"{MountPath}/{file}")));
         }
-        finally
+        catch (IOException failure) when (MissingFileErrors.Any(error => failure.Message.Contains(error, StringComparison.Ordinal)))
         {
-            directory.Delete(recursive: true);
+            return null;
         }
     }
 
@@ -78,12 +82,27 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
         return result.Succeeded ? result.Output : throw new IOException($"'{command} {arguments[0]}' failed: {result.Error}");
     }
 
-    private void WithContainer(Action<string> use)
+    private static string[] ReadLines(string container, string path)
+    {
+        var directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            var copy = Path.Combine(directory.FullName, "copy");
+            Run("cp", $"{container}:{path}", copy);
+            return File.ReadAllLines(copy);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    private T WithContainer<T>(Func<string, T> use)
     {
         var container = Run("create", "--volume", $"{name}:{MountPath}", "--entrypoint", "/bin/sh", Image);
         try
         {
-            use(container);
+            return use(container);
         }
         finally
         {

@@ -36,7 +36,10 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
     }
 
     /// <summary>Returns the names of deleted volumes, keyed by node name, unless every node has lost its volume.</summary>
-    /// <remarks>The result is empty if the container runtime isn't running, because Aspire waits for it instead of failing.</remarks>
+    /// <remarks>
+    /// The result is empty if the volumes can't be listed. That's safe, because <see cref="FindEmptyVolumesAsync"/> checks them again
+    /// before any node starts.
+    /// </remarks>
     public static IReadOnlyDictionary<string, string> FindLostVolumes(PersistedState saved, Func<string, string> getVolumeName)
     {
         try
@@ -49,6 +52,17 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
         {
             return ImmutableDictionary<string, string>.Empty;
         }
+    }
+
+    /// <summary>Returns the nodes whose volumes have no nodes.conf file, although their peers still know them.</summary>
+    /// <exception cref="IOException">The container runtime reported an error.</exception>
+    public static async Task<string[]> FindEmptyVolumesAsync(PersistedState saved, IReadOnlyDictionary<string, ContainerVolume> volumes)
+    {
+        var reads = volumes.Select(node => Task.Run(
+            () => (node.Key, node.Value.Read(GetName(saved.Departures.GetValueOrDefault(node.Key))))));
+        var files = (await Task.WhenAll(reads).ConfigureAwait(false)).ToDictionary(StringComparer.Ordinal);
+        return [.. saved.GetMembers().Where(node => files.GetValueOrDefault(node) is null
+            && saved.Ports.TryGetValue(node, out var ports) && files.Values.Any(text => text is not null && ListsNode(text, ports)))];
     }
 
     /// <summary>

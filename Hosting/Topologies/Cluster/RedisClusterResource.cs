@@ -6,6 +6,7 @@ using RedisTopologies.Hosting.Dashboard.LivePage;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Cluster;
 
@@ -81,4 +82,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal override IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
         getVolumeName is null ? new ClusterFiles(directory, saved).FindLost() : ClusterFiles.FindLostVolumes(saved, getVolumeName);
+
+    internal override Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>> FindEmptyVolumes =>
+        ClusterFiles.FindEmptyVolumesAsync;
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using RedisLib;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using TestServers;
@@ -50,13 +51,13 @@ public sealed class PersistentContainerTests : IDisposable
 
     [ContainerFact]
     [Trait("Tier", "Nightly")]
-    public async Task A_cluster_primary_whose_volume_was_deleted_does_not_empty_its_replica()
+    public async Task A_cluster_primary_whose_volume_was_emptied_or_deleted_does_not_empty_its_replica()
     {
         const string Key = "{bbb}key";
         var prefix = $"redis-topologies-test-{Guid.NewGuid():N}";
-        Task<TestApplication> StartClusterAsync() => TestApplication.StartAsync(
-            builder => builder.AddRedisCluster("kept").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithDataVolume(prefix),
-            RedisRuntime.Container);
+        IResourceBuilder<RedisClusterResource> AddCluster(IDistributedApplicationBuilder builder) =>
+            builder.AddRedisCluster("kept").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithDataVolume(prefix);
+        Task<TestApplication> StartClusterAsync() => TestApplication.StartAsync(AddCluster, RedisRuntime.Container);
 
         try
         {
@@ -64,6 +65,15 @@ public sealed class PersistentContainerTests : IDisposable
             {
                 _stateDirectory = first.Resource<RedisTopologyResource>("kept").Settings.DataDirectory;
                 await first.RunAsync("kept-1", "SET", Key, "value");
+            }
+
+            await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-1");
+            await ContainerEngine.RunAsync("volume", "create", $"{prefix}-kept-1");
+            await using (var refused = await TestApplication.BeginAsync(builder => AddCluster(builder).WithRuntime(RedisRuntime.Container)))
+            {
+                await refused.WaitForStateAsync("kept", KnownResourceStates.FailedToStart);
+                var error = await refused.PropertyAsync("kept", NodeStatus.TopologyProperty);
+                Assert.EndsWith($"volume rm {prefix}-kept-1", error, StringComparison.Ordinal);
             }
 
             await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-1");

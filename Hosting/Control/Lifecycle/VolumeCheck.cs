@@ -1,0 +1,35 @@
+using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.LocalMachine;
+
+namespace RedisTopologies.Hosting.Control.Lifecycle;
+
+/// <summary>Prevents a node with an empty volume from starting at its previous address, where its replicas would copy it.</summary>
+internal static class VolumeCheck
+{
+    /// <summary>Checks the volumes of the previous run.</summary>
+    /// <exception cref="DistributedApplicationException">A node has lost its files, but still has its previous ports.</exception>
+    /// <exception cref="IOException">A volume can't be read.</exception>
+    public static async Task RunAsync(TopologyPlan plan, CancellationToken cancellationToken)
+    {
+        if (plan is not { SavedState: { } saved, Decision.IsContainer: true, Resource.FindEmptyVolumes: { } findEmpty }
+            || plan.Resource.Settings is not { UseDataVolumes: true, Image: { } image })
+        {
+            return;
+        }
+
+        var existing = await Task.Run(ContainerVolume.ListVolumes).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var volumes = saved.GetMembers().Where(node => existing.Contains(plan.GetVolumeName(node), StringComparer.Ordinal))
+            .ToDictionary(node => node, node => new ContainerVolume(plan.GetVolumeName(node), image), StringComparer.Ordinal);
+        var empty = await findEmpty(saved, volumes).WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        // Also name the nodes that have new ports. Those ports aren't saved after an error, and Aspire recreates the missing volumes.
+        if (empty.Any(node => plan.AssignedPorts.GetValueOrDefault(node)?.Port == saved.Ports[node].Port))
+        {
+            throw new DistributedApplicationException(
+                $"nodes.conf is missing from the volume of {string.Join(" and ", empty)}, and a node that starts without it erases the "
+                + "data on its replicas. Restore the files, and restart the AppHost. If the node has a replica, you can instead discard "
+                + $"what is left in the volume, so that the replica takes over: {Machine.ContainerRuntime.Command} volume rm "
+                + string.Join(' ', empty.Select(plan.GetVolumeName)));
+        }
+    }
+}
