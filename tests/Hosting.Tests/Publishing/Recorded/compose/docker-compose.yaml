@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "39bd2ae2"
+      redis-topologies.script: "9d1b5856"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
