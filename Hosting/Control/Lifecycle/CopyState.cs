@@ -47,6 +47,9 @@ internal sealed record CopyState
 
     private string? ReplicationId { get; init; }
 
+    /// <summary>Gets the primary's address and replication ID from the last poll in which the link was up.</summary>
+    private (string Address, string? ReplicationId)? LastLink { get; init; }
+
     /// <summary>Returns whether an <c>INFO</c> reply shows a rewrite of the append-only file that hasn't finished.</summary>
     public static bool IsRewriting(IReadOnlyDictionary<string, string> info) =>
         info.GetValueOrDefault("aof_rewrite_in_progress") == "1" || info.GetValueOrDefault("aof_rewrite_scheduled") == "1";
@@ -56,7 +59,9 @@ internal sealed record CopyState
     /// <param name="primary">The primary that the node replicates, or null.</param>
     /// <param name="isPrimaryServing">Whether that primary replied to the same poll, and isn't stopping.</param>
     /// <param name="poll">The number of the poll.</param>
-    public CopyState Update(IReadOnlyDictionary<string, string> info, RedisEndpoint? primary, bool isPrimaryServing, long poll)
+    /// <param name="isSharded">Whether different primaries have different data.</param>
+    public CopyState Update(
+        IReadOnlyDictionary<string, string> info, RedisEndpoint? primary, bool isPrimaryServing, long poll, bool isSharded)
     {
         string? Field(string name) => info.GetValueOrDefault(name);
 
@@ -64,6 +69,11 @@ internal sealed record CopyState
         var (isPrimary, isLinkUp) = (Field("role") == "master", Field("master_link_status") == "up");
         var isCopying = Field("master_sync_in_progress") == "1" || Field("loading") == "1";
         var isCurrent = isPrimary || (isLinkUp && isPrimaryServing);
+
+        // A replica that was assigned to another shard has the wrong data until it has synchronized, which changes its replication ID.
+        var address = $"{Field("master_host")}:{Field("master_port")}";
+        var isReassigned = isSharded && !isPrimary && !isLinkUp
+            && before.LastLink is { } last && last.Address != address && last.ReplicationId == Field("master_replid");
 
         // A routine rewrite leaves the old file valid. A full synchronization doesn't, and it also discards the previous replication ID.
         var hasSameHistory = before.ReplicationId == Field("master_replid") || before.ReplicationId == Field("master_replid2");
@@ -74,9 +84,10 @@ internal sealed record CopyState
             Primary = isPrimary ? null : primary,
             IsPrimary = isPrimary,
             IsLinkUp = isLinkUp,
+            LastLink = isLinkUp ? (address, Field("master_replid")) : before.LastLink,
 
             // The time since the link went down is -1 if it has never been up.
-            HasSynchronized = !isCopying && (isLinkUp || Field("master_link_down_since_seconds") is not (null or "-1")),
+            HasSynchronized = !isCopying && !isReassigned && (isLinkUp || Field("master_link_down_since_seconds") is not (null or "-1")),
             IsSaved = !isCopying && (!IsRewriting(info) || (before.IsSaved && hasSameHistory)),
             HasAppendOnlyFile = Field("aof_enabled") == "1",
             Offset = long.TryParse(Field("master_repl_offset"), provider: null, out var offset) ? offset : 0,

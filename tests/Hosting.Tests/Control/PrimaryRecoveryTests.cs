@@ -130,6 +130,22 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
+    public async Task A_replica_that_moves_to_another_shard_is_ineligible_until_it_has_synchronized()
+    {
+        const string Other = "cache-2";
+        var never = TimeSpan.FromMinutes(1);
+        await using var application =
+            await StartAsync(RedisMode.Cluster, topology => topology.WithFailoverTimes(never, clusterNodeTimeout: never));
+        var (replica, id) = (GetReplica(application), (await application.RunAsync(Other, "CLUSTER", "MYID")).AsString());
+        await application.ExecuteAsync(Other, CommandNames.Pause);
+
+        await application.RunAsync(replica, "CLUSTER", "REPLICATE", id);
+
+        await AssertClosedAsync(application, replica, RedisMode.Cluster);
+        await application.ExecuteAsync(Other, CommandNames.Resume);
+    }
+
+    [Fact]
     public async Task A_forced_failover_chooses_a_replica_that_has_saved_its_data()
     {
         await using var application = await StartAsync(RedisMode.MasterReplica, replicas: 2);
