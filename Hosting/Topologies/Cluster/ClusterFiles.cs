@@ -26,7 +26,8 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
     public IReadOnlyDictionary<string, string> FindLost()
     {
         var (nodes, ports) = (saved.GetMembers().ToArray(), saved.Ports);
-        var missing = nodes.Where(node => ports.ContainsKey(node) && !File.Exists(GetPath(node))).ToArray();
+        var missing = nodes.Where(node => ports.ContainsKey(node) && new FileInfo(GetPath(node)) is not { Exists: true, Length: > 0 })
+            .ToArray();
         var others = missing.Length == 0 ? [] : Read([.. nodes.Select(GetPath).Where(File.Exists)]);
 
         // Each line describes one node, with "ip:port@busport" as the second field. Assume that an unreadable file lists every node.
@@ -61,7 +62,7 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
         var reads = volumes.Select(node => Task.Run(
             () => (node.Key, node.Value.Read(GetName(saved.Departures.GetValueOrDefault(node.Key))))));
         var files = (await Task.WhenAll(reads).ConfigureAwait(false)).ToDictionary(StringComparer.Ordinal);
-        return [.. saved.GetMembers().Where(node => files.GetValueOrDefault(node) is null
+        return [.. saved.GetMembers().Where(node => string.IsNullOrEmpty(files.GetValueOrDefault(node))
             && saved.Ports.TryGetValue(node, out var ports) && files.Values.Any(text => text is not null && ListsNode(text, ports)))];
     }
 
