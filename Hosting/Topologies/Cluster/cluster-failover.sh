@@ -202,10 +202,11 @@ is_upgrading() {
 # Takes over from a master that has restarted without all its data, if this replica has the best copy.
 replace_owner() {
   survey_shard
-  if [ -e $promotion_request ]; then
-    query_self cluster failover takeover >/dev/null
-  elif [ -n "$(copies_where "name == \"$owner\" && (state == \"master\" || state == \"legacy\" && role == \"master\")")" ]; then
+  if [ -n "$(copies_where "name == \"$owner\" && (state == \"master\" || state == \"legacy\" && role == \"master\")")" ]; then
+    [ ! -e $promotion_request ] || answer_promotion "$node is still synchronizing with $owner, which is running as the master."
     stop_waiting
+  elif [ -e $promotion_request ]; then
+    query_self cluster failover takeover >/dev/null
   elif [ -n "$missing" ] && ! prefers_availability; then
     wait_for_nodes "$missing" "$(copies_where "name != \"$owner\"" | head -n 1)"
   elif [ "$chosen" != "$node" ] || is_writing_first_aof || [ -n "$(copies_where 'state == "starting"')" ]; then

@@ -118,6 +118,19 @@ public sealed class ClusterJoinScriptTests
             """));
 
     [Fact]
+    public async Task A_replica_that_is_still_synchronizing_refuses_to_replace_a_running_master() =>
+        Assert.StartsWith(
+            "n1: n1 is still synchronizing with n2",
+            await RunAsync("""
+                promotion_request=request promotion_result=result owner=n2
+                : >$promotion_request
+                survey_shard() { copies='n2 master master 5 n2 0 whole confirmed'; }
+                query() { echo "$*" >&3; }
+                replace_owner 3>&1
+                """),
+            StringComparison.Ordinal);
+
+    [Fact]
     public async Task On_Kubernetes_the_first_master_applies_the_shape() =>
         Assert.Equal("resize", await RunAsync($$"""
             {{NodeScript.Read("shape.sh")}}

@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9d1b5856"
+      redis-topologies.script: ed191cc8
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
