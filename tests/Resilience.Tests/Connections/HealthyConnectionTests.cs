@@ -4,6 +4,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Collection(NonParallelCollection.Name)]
 [Trait("Duration", "Long")]
 public sealed class HealthyConnectionTests
 {

@@ -9,6 +9,7 @@ using TestServers;
 
 namespace Resilience.Tests.Connections;
 
+[Collection(NonParallelCollection.Name)]
 [Trait("Duration", "Long")]
 public sealed class SilenceTests
 {
