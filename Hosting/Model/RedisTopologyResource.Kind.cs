@@ -144,8 +144,7 @@ public abstract partial class RedisTopologyResource
         ImmutableDictionary<string, string>.Empty;
 
     /// <summary>
-    /// Gets the function that looks for those files inside the existing volumes, and returns the nodes that have lost them. It's null if
-    /// the topology has no required files.
+    /// Gets a function that returns the nodes whose volumes are missing required files, or null if the topology has no required files.
     /// </summary>
     internal virtual Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>>? FindEmptyVolumes => null;
 

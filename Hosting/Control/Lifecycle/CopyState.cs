@@ -70,7 +70,8 @@ internal sealed record CopyState
         var isCopying = Field("master_sync_in_progress") == "1" || Field("loading") == "1";
         var isCurrent = isPrimary || (isLinkUp && isPrimaryServing);
 
-        // A replica that was assigned to another shard has the wrong data until it has synchronized, which changes its replication ID.
+        // A replica that moves to another shard keeps the old shard's data until it synchronizes. Until then, it reports the new primary's
+        // address with the old replication ID.
         var address = $"{Field("master_host")}:{Field("master_port")}";
         var isReassigned = isSharded && !isPrimary && !isLinkUp
             && before.LastLink is { } last && last.Address != address && last.ReplicationId == Field("master_replid");

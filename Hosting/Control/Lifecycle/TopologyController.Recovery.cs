@@ -131,7 +131,7 @@ internal sealed partial class TopologyController
         }
     }
 
-    /// <summary>Returns the first observation in which the running replicas of a primary respond and have saved their data.</summary>
+    /// <summary>Waits until the running replicas of a primary respond and have saved their data.</summary>
     /// <remarks>
     /// A replica that doesn't respond may have the best copy, and would copy the primary when it resumes. A replica that is still saving
     /// would restart with outdated data if it were promoted and then crashed.

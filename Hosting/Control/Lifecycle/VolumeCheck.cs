@@ -3,7 +3,8 @@ using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
-/// <summary>Prevents a node with an empty volume from starting at its previous address, where its replicas would copy it.</summary>
+/// <summary>Fails the startup of a topology if a node's volume has lost its files.</summary>
+/// <remarks>If the node started at its previous address, its replicas would synchronize with it and lose their data.</remarks>
 internal static class VolumeCheck
 {
     /// <summary>Checks the volumes of the previous run.</summary>
@@ -22,7 +23,8 @@ internal static class VolumeCheck
             .ToDictionary(node => node, node => new ContainerVolume(plan.GetVolumeName(node), image), StringComparer.Ordinal);
         var empty = await findEmpty(saved, volumes).WaitAsync(cancellationToken).ConfigureAwait(false);
 
-        // Also name the nodes that have new ports. Those ports aren't saved after an error, and Aspire recreates the missing volumes.
+        // A node that was assigned new ports can start safely. The error still lists it, because a failed startup doesn't save those
+        // ports, and Aspire recreates its deleted volume. Otherwise, the next run would fail on that node.
         if (empty.Any(node => plan.AssignedPorts.GetValueOrDefault(node)?.Port == saved.Ports[node].Port))
         {
             throw new DistributedApplicationException(

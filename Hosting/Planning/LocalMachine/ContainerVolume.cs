@@ -12,7 +12,7 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
     /// <summary>The timeout for container runtime commands. It is long enough to pull the image or copy several gigabytes.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The errors with which the versions of Docker and Podman report that a file to copy doesn't exist.</summary>
+    /// <summary>The error messages that Docker and Podman return from <c>cp</c> if the source file doesn't exist.</summary>
     private static readonly string[] MissingFileErrors = ["Could not find the file", "No such container:path", "could not be found on"];
 
     private string Image => DefaultRegistry.Qualify(image).ToString();

@@ -55,7 +55,7 @@ internal sealed class ClusterFiles(TopologyDirectory directory, PersistedState s
         }
     }
 
-    /// <summary>Returns the nodes whose volumes have no nodes.conf file, although their peers still know them.</summary>
+    /// <summary>Returns the nodes whose nodes.conf file is missing or empty, but that another node's file still lists.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
     public static async Task<string[]> FindEmptyVolumesAsync(PersistedState saved, IReadOnlyDictionary<string, ContainerVolume> volumes)
     {

@@ -115,7 +115,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
                     return null;
                 }
 
-                // Remember the doubt, because a later poll that gets no replies looks like a failover that is still pending.
+                // Never reset this flag. If neither node replies to a later poll, the outcome is Pending even after a promotion.
                 mayBePromoted |= outcome != Outcome.Pending;
                 await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
                 await (outcome == Outcome.TwoMasters ? DemoteAsync(intent) : Task.CompletedTask).ConfigureAwait(false);

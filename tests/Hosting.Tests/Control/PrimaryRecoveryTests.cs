@@ -113,7 +113,7 @@ public sealed class PrimaryRecoveryTests
         await KeepUnsavedAsync(application, replica);
         await application.ExecuteAsync(Primary, CommandNames.Kill);
 
-        // Let the primary see that the replica is saving before the replica is paused.
+        // Wait for two polls before pausing the replica, so that the controller has observed its unfinished AOF rewrite.
         var start = application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
         await application.WaitForStateAsync(Primary, KnownResourceStates.Starting);
         await observer.NextAsync(Timeout.InfiniteTimeSpan, application.Deadline);

@@ -4,7 +4,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Tests that a published cluster replica replaces only the master that it has evidence about.</summary>
+/// <summary>Tests that a published cluster replica doesn't force a failover if its master has changed or has no slots.</summary>
 public sealed class ClusterTakeoverScriptTests
 {
     private const string Reassign = "query_self cluster replicate \"$other_id\" >/dev/null";
