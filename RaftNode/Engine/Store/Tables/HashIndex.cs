@@ -29,11 +29,8 @@ internal sealed unsafe class HashIndex<TLayout>
     /// </summary>
     private const int MinPerTwoBuckets = 4;
 
-    /// <summary>
-    /// The number of positions in a bucket chain that random selection considers. Nearly all chains are shorter, and blocks beyond this
-    /// position can't be selected.
-    /// </summary>
-    private const int MaxPickPositions = 2 * Bucket.Slots;
+    /// <summary>The minimum number of positions in a bucket chain that random selection considers. Nearly all chains are shorter.</summary>
+    private const int MinPickPositions = 2 * Bucket.Slots;
 
     /// <summary>The index overhead per block at the average load factor, in bytes.</summary>
     public const int BytesPerItem = Bucket.Bytes * 4 / (MaxPerTwoBuckets + MinPerTwoBuckets);
@@ -41,6 +38,9 @@ internal sealed unsafe class HashIndex<TLayout>
     private readonly BucketStore _buckets = new();
     private int _mask;
     private int _split;
+
+    /// <summary>The number of positions that random selection considers. No chain holds more blocks.</summary>
+    private int _pickPositions = MinPickPositions;
 
     public HashIndex() => _buckets.Add();
 
@@ -196,6 +196,7 @@ internal sealed unsafe class HashIndex<TLayout>
         _buckets.Add();
         _mask = 0;
         _split = 0;
+        _pickPositions = MinPickPositions;
         Count = 0;
     }
 
@@ -291,7 +292,7 @@ internal sealed unsafe class HashIndex<TLayout>
         while (true)
         {
             var bucket = _buckets[random(_buckets.Count)];
-            var wanted = random(MaxPickPositions);
+            var wanted = random(_pickPositions);
             for (; bucket != null; bucket = bucket->Next)
             {
                 var slots = bucket->Used;
@@ -357,13 +358,17 @@ internal sealed unsafe class HashIndex<TLayout>
         return null;
     }
 
-    private static void AddTo(Bucket* bucket, byte tag, Address block)
+    private void AddTo(Bucket* bucket, byte tag, Address block)
     {
+        var capacity = Bucket.Slots;
         while (!bucket->TryAdd(tag, block))
         {
+            // Each overflow bucket adds its slots to the chain, and its link takes one.
+            capacity += Bucket.Slots - 1;
             if (!bucket->IsChained)
             {
                 bucket->Chain((Bucket*)Heap.AllocateAligned(Bucket.Bytes).Value);
+                _pickPositions = Math.Max(_pickPositions, capacity);
             }
 
             bucket = bucket->Next;

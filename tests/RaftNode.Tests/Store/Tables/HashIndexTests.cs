@@ -173,6 +173,29 @@ public sealed class HashIndexTests : IDisposable
         Assert.All(counts.Values, count => Assert.InRange(count, (Picks / Blocks) - 160, (Picks / Blocks) + 160));
     }
 
+    [Theory]
+    [InlineData(15)]
+    [InlineData(19)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void Random_picks_reach_every_block_of_a_long_chain(int blocks)
+    {
+        // The low bits of a hash select the bucket, so these keys all share the first one.
+        var colliding = Enumerable.Range(0, int.MaxValue)
+            .Select(number => number.ToString(CultureInfo.InvariantCulture))
+            .Where(key => (GetHash(key) & 0xff) == 0);
+        foreach (var key in colliding.Take(blocks))
+        {
+            Add(key);
+        }
+
+        var random = new Random(3);
+        var picked = Enumerable.Range(0, blocks * 100).Select(_ => _index.Pick(random.Next)).ToHashSet();
+
+        Assert.Equal(blocks, _index.ChainLengths()[0]);
+        Assert.Equal(_model.Values.ToHashSet(), picked);
+    }
+
     [Fact]
     public void Nothing_is_left_after_clearing()
     {
