@@ -100,7 +100,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
         var history = (await DatasetVersion.ReadAsync(nodes, master, CancellationToken.None).ConfigureAwait(false)).ReplicationId;
 
         // Pause writes separately, because the pause that FAILOVER applies ends on an abort, even if the replica was promoted.
-        await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
+        await pause.ExtendAsync(master, 2 * limit, CancellationToken.None).ConfigureAwait(false);
         await PollAsync(intent, () => TryStartAsync(intent, limit)).ConfigureAwait(false);
 
         var (outcome, mayBePromoted) = (Outcome.Pending, false);

@@ -39,13 +39,11 @@ internal sealed class WritePause : IAsyncDisposable
         AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, TimeSpan duration, CancellationToken cancellationToken)
     {
         var pause = new WritePause(nodes);
-        var command = CreateCommand(duration);
         try
         {
             foreach (var master in masters)
             {
-                pause._paused.Add(master);
-                await nodes.RunAsync(master, command, cancellationToken).ConfigureAwait(false);
+                await pause.ExtendAsync(master, duration, cancellationToken).ConfigureAwait(false);
             }
 
             return pause;
@@ -55,6 +53,14 @@ internal sealed class WritePause : IAsyncDisposable
             await pause.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <summary>Pauses writes on a master, or extends its pause.</summary>
+    /// <exception cref="RedisAdministrationException">The master rejected the command or didn't respond.</exception>
+    public async Task ExtendAsync(RedisEndpoint master, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        _paused.Add(master);
+        await _nodes.RunAsync(master, CreateCommand(duration), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Pauses writes on a master, or extends its pause. Errors are ignored.</summary>

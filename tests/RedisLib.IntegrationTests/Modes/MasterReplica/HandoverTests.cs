@@ -43,6 +43,18 @@ public sealed class HandoverTests
         Assert.Equal(proxy.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
     });
 
+    [Fact]
+    public Task A_master_that_cannot_pause_writes_keeps_its_role() => RunAsync(async (master, _, nodes, handOver) =>
+    {
+        await nodes[master.Endpoint].ExecuteAsync(RedisCommand.Create("ACL", "SETUSER", "default", "-client|pause"));
+
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(handOver);
+
+        Assert.Contains("client|pause", error.Message, StringComparison.Ordinal);
+        var roles = await nodes.ReadRolesAsync(CancellationToken.None);
+        Assert.Equal(master.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
+    });
+
     /// <summary>Starts a master and a replica behind a proxy, and runs a test. The test's last argument performs the failover.</summary>
     private static async Task RunAsync(Func<RedisProcess, TcpProxy, AdministeredNodes, Func<Task<bool>>, Task> test)
     {
