@@ -173,9 +173,12 @@ become_master() {
 }
 
 promote_by_request() {
+  followed=$upstream
   copies=$(survey_members) missing=''
-  if [ "$role:$link" = slave:up ] && is_master "$upstream"; then
-    answer_promotion "$node is replicating from $upstream. To fail over without a loss, run 'sh $0 leave' there."
+  master=$(find_master)
+  [ "$role" = master ] || ! is_master "$upstream" || master=$upstream
+  if [ "$role" != master ] && [ -n "$master" ]; then
+    answer_promotion "$master is running as the master. To fail over without a loss, run 'sh $0 leave' there."
   elif reason=$(can_promote); then
     close_other_replicas
     prepare_promotion && become_master || return

@@ -206,26 +206,27 @@ replace_owner() {
     [ ! -e $promotion_request ] || answer_promotion "$node is still synchronizing with $owner, which is running as the master."
     stop_waiting
   elif [ -e $promotion_request ]; then
-    query_self cluster failover takeover >/dev/null
+    force_failover takeover
   elif [ -n "$missing" ] && ! prefers_availability; then
     wait_for_nodes "$missing" "$(copies_where "name != \"$owner\"" | head -n 1)"
   elif [ "$chosen" != "$node" ] || is_writing_first_aof || [ -n "$(copies_where 'state == "starting"')" ]; then
     wait_because "waiting for $chosen, which has the latest writes, to serve the shard"
   elif [ "$(date +%s)" -ge "${next_election:-0}" ] && [ -n "$(nodes_where "id == \"$owner_id\" && has_slots")" ]; then
     log "taking over from $owner, which is unreachable or doesn't have the latest writes"
-    force_failover
+    force_failover force
     next_election=$(($(date +%s) + manual_failover_seconds))
   fi
 }
 
-# A forced failover replaces whichever master the replica has at that moment, and a resize can assign it to another one. The Lua script
-# checks the master and starts the failover atomically. If the server denies EVAL, the check is a separate command.
+# force_failover MODE: runs CLUSTER FAILOVER with FORCE or TAKEOVER. That replaces whichever master the replica has at that moment, and a
+# resize can assign it to another one. The Lua script checks the master and starts the failover atomically. If the server denies EVAL, the
+# check is a separate command.
 force_failover_script="if not redis.call('cluster', 'nodes'):find('myself,slave%S* ' .. ARGV[1]) then return 'SKIPPED' end
-return redis.call('cluster', 'failover', 'force')"
+return redis.call('cluster', 'failover', ARGV[2])"
 force_failover() {
-  case $(query_self eval "$force_failover_script" 0 "$owner_id") in
+  case $(query_self eval "$force_failover_script" 0 "$owner_id" "$1") in
     OK | SKIPPED | '') ;;
-    *) query_self cluster nodes | grep -q "myself,slave[^ ]* $owner_id" && query_self cluster failover force >/dev/null ;;
+    *) query_self cluster nodes | grep -q "myself,slave[^ ]* $owner_id" && query_self cluster failover "$1" >/dev/null ;;
   esac
 }
 

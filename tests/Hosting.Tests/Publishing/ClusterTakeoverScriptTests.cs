@@ -10,6 +10,7 @@ public sealed class ClusterTakeoverScriptTests
     private const string Reassign = "query_self cluster replicate \"$other_id\" >/dev/null";
     private const string DenyScripts = "query_self acl setuser default -eval >/dev/null";
     private const string RemoveSlots = "own_view=$(echo \"$own_view\" | sed \"/^$owner_id/ s/1$/0/\")";
+    private const string RequestPromotion = "promotion_request=/dev/null";
 
     [Theory]
     [InlineData(":", true)]
@@ -17,6 +18,8 @@ public sealed class ClusterTakeoverScriptTests
     [InlineData(Reassign, false)]
     [InlineData($"{DenyScripts}; {Reassign}", false)]
     [InlineData(RemoveSlots, false)]
+    [InlineData(RequestPromotion, true)]
+    [InlineData($"{RequestPromotion}; {Reassign}", false)]
     public async Task A_replica_forces_a_failover_only_if_it_still_follows_the_same_owner_of_slots(string duringSurvey, bool isForced)
     {
         await using var servers = await ClusterServers.StartAsync();

@@ -69,6 +69,24 @@ public sealed class RecordScriptTests
             restore_record && restore_record && cat $record_file
             """));
 
+    [Theory]
+    [InlineData("slave", "n2", "n2 master master 10 n2 50 whole confirmed", "n2 is running as the master")]
+    [InlineData("slave", "127.0.0.1", "n2 master master 10 n2 50 whole confirmed", "n2 is running as the master")]
+    [InlineData("slave", "n2", "n3 slave ready 10 n2 50 whole confirmed", "promoted n1")]
+    [InlineData("master", "-", "n2 master master 10 n2 50 whole confirmed", "promoted n1")]
+    public async Task The_promote_command_does_not_let_an_unsynchronized_replica_replace_a_running_master(
+        string role, string upstream, string peer, string expected) => Assert.StartsWith(
+        expected,
+        await RunAsync($$"""
+            role={{role}} link=down upstream={{upstream}} my_epoch=0 my_kind=confirmed
+            survey_members() { echo '{{peer}}'; }
+            query() { :; }
+            become_master() { :; }
+            promote_by_request >/dev/null
+            cat $promotion_result
+            """),
+        StringComparison.Ordinal);
+
     private static async Task<string> RunAsync(string commands)
     {
         string[] files = ["node.sh", NodeScript.Records, NodeScript.Replication];

@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "0357178f"
+      redis-topologies.script: "9b475d61"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: efe4b4f6
+      redis-topologies.script: "877195b8"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ed191cc8
+      redis-topologies.script: a570c3c9
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
