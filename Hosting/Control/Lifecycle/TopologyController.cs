@@ -195,11 +195,13 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
         async Task PrepareAsync()
         {
-            await _dashboard.SetStateAsync(KnownResourceStates.Waiting, "waiting for the nodes").ConfigureAwait(false);
+            await ShowWaitAsync("waiting for the nodes").ConfigureAwait(false);
             await eventing.PublishAsync(new BeforeResourceStartedEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
-            await VolumeCheck.RunAsync(_plan, cancellationToken).ConfigureAwait(false);
+            await VolumeCheck.RunAsync(_plan, ShowWaitAsync, _time, cancellationToken).ConfigureAwait(false);
             _masterTracker.Save();
         }
+
+        Task ShowWaitAsync(string reason) => _dashboard.SetStateAsync(KnownResourceStates.Waiting, reason);
     }
 
     private async Task FormAsync(CancellationToken cancellationToken)
