@@ -5,6 +5,9 @@ namespace RedisTopologies.Hosting.Control.Lifecycle;
 /// <summary>Records what is known about the copy of the data that one run of a server has.</summary>
 internal sealed record CopyState
 {
+    /// <summary>The poll number of a node that has none of its shard's data. It ranks below a node that hasn't been observed.</summary>
+    private const long NeverCurrent = -1;
+
     public string? RunId { get; private init; }
 
     /// <summary>Gets the primary that the node replicates, or null if the node is a primary or hasn't been observed.</summary>
@@ -16,6 +19,9 @@ internal sealed record CopyState
 
     /// <summary>Gets a value indicating whether the node has synchronized since it started, and isn't replacing its data.</summary>
     public bool HasSynchronized { get; private init; }
+
+    /// <summary>Gets a value indicating whether the node has moved to another shard, and still has the old shard's data.</summary>
+    public bool IsReassigned { get; private init; }
 
     /// <summary>Gets a value indicating whether the append-only file has been rewritten since the last full synchronization.</summary>
     public bool IsSaved { get; private init; }
@@ -47,6 +53,9 @@ internal sealed record CopyState
 
     private string? ReplicationId { get; init; }
 
+    /// <summary>Gets the first observed replication ID of the data. A shard's nodes share it, even after a failover.</summary>
+    private string? Origin { get; init; }
+
     /// <summary>Gets the primary's address and replication ID from the last poll in which the link was up.</summary>
     private (string Address, string? ReplicationId)? LastLink { get; init; }
 
@@ -57,11 +66,17 @@ internal sealed record CopyState
     /// <summary>Returns the state after the node has replied to a poll.</summary>
     /// <param name="info">The fields of the node's <c>INFO</c> reply.</param>
     /// <param name="primary">The primary that the node replicates, or null.</param>
+    /// <param name="primaryCopy">The last known state of that primary, or null.</param>
     /// <param name="isPrimaryServing">Whether that primary replied to the same poll, and isn't stopping.</param>
     /// <param name="poll">The number of the poll.</param>
     /// <param name="isSharded">Whether different primaries have different data.</param>
     public CopyState Update(
-        IReadOnlyDictionary<string, string> info, RedisEndpoint? primary, bool isPrimaryServing, long poll, bool isSharded)
+        IReadOnlyDictionary<string, string> info,
+        RedisEndpoint? primary,
+        CopyState? primaryCopy,
+        bool isPrimaryServing,
+        long poll,
+        bool isSharded)
     {
         string? Field(string name) => info.GetValueOrDefault(name);
 
@@ -71,9 +86,9 @@ internal sealed record CopyState
         var isCurrent = isPrimary || (isLinkUp && isPrimaryServing);
 
         // A replica that moves to another shard keeps the old shard's data until it synchronizes. Until then, it reports the new primary's
-        // address with the old replication ID.
+        // address with the old replication ID. So does a replica after a failover, but its new primary's data has the same origin.
         var address = $"{Field("master_host")}:{Field("master_port")}";
-        var isReassigned = isSharded && !isPrimary && !isLinkUp
+        var isReassigned = isSharded && !isPrimary && !isLinkUp && before.Origin != primaryCopy?.Origin
             && before.LastLink is { } last && last.Address != address && last.ReplicationId == Field("master_replid");
 
         // A routine rewrite leaves the old file valid. A full synchronization doesn't, and it also discards the previous replication ID.
@@ -82,9 +97,11 @@ internal sealed record CopyState
         {
             RunId = Field("run_id"),
             ReplicationId = Field("master_replid"),
+            Origin = (isLinkUp ? primaryCopy?.Origin : null) ?? (hasSameHistory ? before.Origin : null) ?? Field("master_replid"),
             Primary = isPrimary ? null : primary,
             IsPrimary = isPrimary,
             IsLinkUp = isLinkUp,
+            IsReassigned = isReassigned,
             LastLink = isLinkUp ? (address, Field("master_replid")) : before.LastLink,
 
             // The time since the link went down is -1 if it has never been up.
@@ -92,7 +109,7 @@ internal sealed record CopyState
             IsSaved = !isCopying && (!IsRewriting(info) || (before.IsSaved && hasSameHistory)),
             HasAppendOnlyFile = Field("aof_enabled") == "1",
             Offset = long.TryParse(Field("master_repl_offset"), provider: null, out var offset) ? offset : 0,
-            LastCurrentPoll = isCurrent ? poll : LastCurrentPoll,
+            LastCurrentPoll = isCurrent ? poll : isReassigned ? NeverCurrent : LastCurrentPoll,
             MayBeBehind = before.MayBeBehind && !isCurrent,
             HasNoSuccessor = before.HasNoSuccessor && isPrimary,
         };

@@ -122,7 +122,9 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
             {
                 var before = this[node.Endpoint];
                 var isServing = node.MasterEndpoint is { } primary && serving.Contains(primary);
-                var now = before.Update(reply.Info, node.MasterEndpoint, isServing, _polls, isSharded: plan.Membership.Masters > 1);
+                var primaryCopy = node.MasterEndpoint is { } followed ? this[followed] : null;
+                var now = before.Update(
+                    reply.Info, node.MasterEndpoint, primaryCopy, isServing, _polls, isSharded: plan.Membership.Masters > 1);
                 _copies = _copies.SetItem(node.Endpoint, now);
                 if (now is { IsPrimary: true, HasNoSuccessor: false })
                 {

@@ -20,6 +20,12 @@ internal sealed partial class TopologyController
             throw new RedisAdministrationException($"{_plan.Name} is {_guard.DescribeWait(awaited)}.");
         }
 
+        if (replica is { } chosen && _guard[chosen].IsReassigned)
+        {
+            throw new RedisAdministrationException(
+                $"{chosen} has moved to another shard, and can't be promoted until it has synchronized with that shard's primary.");
+        }
+
         return await ChangeMasterAsync<ITopologyAdministrator>(
             administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
     }

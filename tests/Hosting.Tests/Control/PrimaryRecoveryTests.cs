@@ -142,7 +142,14 @@ public sealed class PrimaryRecoveryTests
         await application.RunAsync(replica, "CLUSTER", "REPLICATE", id);
 
         await AssertClosedAsync(application, replica, RedisMode.Cluster);
+        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(
+            () => GetController(application).FailOverAsync(replica, application.Deadline));
+        Assert.Contains("has moved to another shard", refusal.Message, StringComparison.Ordinal);
+
         await application.ExecuteAsync(Other, CommandNames.Resume);
+        const string Setting = "cluster-replica-no-failover";
+        await Eventually.Is(
+            async () => (await application.RunAsync(replica, "CONFIG", "GET", Setting)).AsMap()[Setting].AsString() == "no");
     }
 
     [Fact]
