@@ -60,7 +60,17 @@ internal sealed class WritePause : IAsyncDisposable
     public async Task ExtendAsync(RedisEndpoint master, TimeSpan duration, CancellationToken cancellationToken)
     {
         _paused.Add(master);
-        await _nodes.RunAsync(master, CreateCommand(duration), cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await _nodes.RunAsync(master, CreateCommand(duration), cancellationToken).ConfigureAwait(false);
+        }
+        catch (RedisAdministrationException failure) when (failure.InnerException is RedisServerException rejection)
+        {
+            throw new RedisAdministrationException(
+                $"{failure.Message.TrimEnd('.')}. The node keeps its role, because a master that steps down without pausing writes can "
+                + "lose them. If CLIENT PAUSE is denied or renamed, allow it and try again.",
+                rejection);
+        }
     }
 
     /// <summary>Pauses writes on a master, or extends its pause. Errors are ignored.</summary>

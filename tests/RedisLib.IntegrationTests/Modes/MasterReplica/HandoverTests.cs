@@ -50,7 +50,7 @@ public sealed class HandoverTests
 
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(handOver);
 
-        Assert.Contains("client|pause", error.Message, StringComparison.Ordinal);
+        Assert.Matches(@"client\|pause.*allow it and try again", error.Message);
         var roles = await nodes.ReadRolesAsync(CancellationToken.None);
         Assert.Equal(master.Endpoint, ReplicationFormation.GetSingleMaster(roles)?.Endpoint);
     });
