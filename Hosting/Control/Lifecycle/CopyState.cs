@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.Control.Lifecycle;
 /// <summary>Records what is known about the copy of the data that one run of a server has.</summary>
 internal sealed record CopyState
 {
-    /// <summary>The poll number of a node that has none of its shard's data. It ranks below a node that hasn't been observed.</summary>
+    /// <summary>The <see cref="LastCurrentPoll"/> value of a reassigned replica, which makes it the last choice for promotion.</summary>
     private const long NeverCurrent = -1;
 
     public string? RunId { get; private init; }
@@ -53,7 +53,10 @@ internal sealed record CopyState
 
     private string? ReplicationId { get; init; }
 
-    /// <summary>Gets the first observed replication ID of the data. A shard's nodes share it, even after a failover.</summary>
+    /// <summary>
+    /// Gets the replication ID that identifies the shard's dataset. A replica inherits this value from its primary. Unlike the server's
+    /// current replication ID, it doesn't change in a failover.
+    /// </summary>
     private string? Origin { get; init; }
 
     /// <summary>Gets the primary's address and replication ID from the last poll in which the link was up.</summary>
@@ -86,7 +89,7 @@ internal sealed record CopyState
         var isCurrent = isPrimary || (isLinkUp && isPrimaryServing);
 
         // A replica that moves to another shard keeps the old shard's data until it synchronizes. Until then, it reports the new primary's
-        // address with the old replication ID. So does a replica after a failover, but its new primary's data has the same origin.
+        // address with the old replication ID. A failover looks the same, so compare Origin to distinguish the two cases.
         var address = $"{Field("master_host")}:{Field("master_port")}";
         var isReassigned = isSharded && !isPrimary && !isLinkUp && before.Origin != primaryCopy?.Origin
             && before.LastLink is { } last && last.Address != address && last.ReplicationId == Field("master_replid");

@@ -42,7 +42,7 @@ internal static class VolumeCheck
         }
     }
 
-    /// <summary>Repeats a query until the container runtime responds. Aspire's own containers also wait for the runtime.</summary>
+    /// <summary>Retries a query until it succeeds, because the container runtime may start later than the AppHost.</summary>
     public static async Task<string[]> WaitForRuntimeAsync(
         Func<string[]> query, Func<string, Task> reportWait, TimeProvider time, CancellationToken cancellationToken)
     {

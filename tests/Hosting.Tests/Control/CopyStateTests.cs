@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Control.Lifecycle;
 
 namespace Hosting.Tests.Control;
 
-/// <summary>Tests how a cluster replica is judged when it names a new primary that it hasn't synchronized with.</summary>
+/// <summary>Tests whether a cluster replica can be promoted before it has synchronized with a new primary.</summary>
 public sealed class CopyStateTests
 {
     private static readonly CopyState FirstPrimary = Lead(new(), history: "a");

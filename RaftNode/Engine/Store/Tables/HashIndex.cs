@@ -29,7 +29,7 @@ internal sealed unsafe class HashIndex<TLayout>
     /// </summary>
     private const int MinPerTwoBuckets = 4;
 
-    /// <summary>The minimum number of positions in a bucket chain that random selection considers. Nearly all chains are shorter.</summary>
+    /// <summary>The initial value of <see cref="_pickPositions"/>, which is large enough for nearly all bucket chains.</summary>
     private const int MinPickPositions = 2 * Bucket.Slots;
 
     /// <summary>The index overhead per block at the average load factor, in bytes.</summary>
@@ -39,7 +39,7 @@ internal sealed unsafe class HashIndex<TLayout>
     private int _mask;
     private int _split;
 
-    /// <summary>The number of positions that random selection considers. No chain holds more blocks.</summary>
+    /// <summary>An upper bound on the number of blocks in any bucket chain. Random selection picks a position below this bound.</summary>
     private int _pickPositions = MinPickPositions;
 
     public HashIndex() => _buckets.Add();
@@ -363,7 +363,7 @@ internal sealed unsafe class HashIndex<TLayout>
         var capacity = Bucket.Slots;
         while (!bucket->TryAdd(tag, block))
         {
-            // Each overflow bucket adds its slots to the chain, and its link takes one.
+            // The pointer to an overflow bucket uses one slot of the previous bucket.
             capacity += Bucket.Slots - 1;
             if (!bucket->IsChained)
             {

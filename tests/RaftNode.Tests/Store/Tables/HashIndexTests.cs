@@ -180,7 +180,7 @@ public sealed class HashIndexTests : IDisposable
     [InlineData(60)]
     public void Random_picks_reach_every_block_of_a_long_chain(int blocks)
     {
-        // The low bits of a hash select the bucket, so these keys all share the first one.
+        // Keys whose hashes end in eight zero bits all map to bucket 0, which creates a long chain.
         var colliding = Enumerable.Range(0, int.MaxValue)
             .Select(number => number.ToString(CultureInfo.InvariantCulture))
             .Where(key => (GetHash(key) & 0xff) == 0);
