@@ -46,10 +46,12 @@ has_file() { for file; do [ ! -e "$file" ] || [ "${file#/data/removed/}" != "$fi
 configured_storage() {
   if [ "$(setting appendonly no)" = yes ]; then echo aof; elif [ "$(setting save '""')" = '""' ]; then echo none; else echo rdb; fi
 }
+file_setting() { setting "$@" | tr -d '"'; }
+snapshot_file() { echo "/data/$(file_setting dbfilename dump.rdb)"; }
 has_data_files() {
   case $1 in
     aof) has_file /data/*/*.manifest /data/*.aof ;;
-    rdb) has_file "/data/$(setting dbfilename dump.rdb | tr -d '"')" ;;
+    rdb) has_file "$(snapshot_file)" ;;
     *) return 1 ;;
   esac
 }
@@ -176,9 +178,10 @@ choose_copy() {
 }
 
 # claim_epoch NEWEST_EPOCH: records this node as the master. Epochs follow the clock, so that a promotion by hand also supersedes the
-# epochs of unreachable nodes. They advance by at least two, so that they supersede an assumed epoch.
+# epochs of unreachable nodes. They advance by at least two, so that they supersede an assumed epoch. A caller sets $checked_at to the
+# time before it checked the other nodes. If it's paused after that, its claim doesn't outrank the node that replaced it.
 claim_epoch() {
-  my_epoch=$(printf '%s\n' $((my_epoch + 2)) $((${1:-0} + 2)) "$(date +%s)" | sort -n | tail -n 1)
+  my_epoch=$(printf '%s\n' $((my_epoch + 2)) $((${1:-0} + 2)) "${checked_at:-$(date +%s)}" | sort -n | tail -n 1)
   my_master=$node my_offset=$position my_copy=whole my_kind=confirmed
 }
 

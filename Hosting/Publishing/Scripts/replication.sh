@@ -31,6 +31,7 @@ is_master() { [ "$(query "$1" role | head -n 1)" = master ]; }
 observe() { observe_copy; }
 reconcile() { follow_master; }
 follow_master() {
+  checked_at=$(date +%s)
   refresh_record || return
   if [ -e $promotion_request ]; then promote_by_request; elif [ "$role" = master ]; then lead; else follow; fi
 }
@@ -121,19 +122,28 @@ connect_to() {
   stop_waiting
   rm -f $master_down_marker
   if [ "$1" != "$followed" ]; then
-    log "replicating from $1" && replicate_from "$1"
-  else
-    ! is_stuck_connecting || detach
-    replicate_from "$1"
+    close_and_check_role && log "replicating from $1" && replicate_from "$1"
+  elif must_reconnect "$(host_of "$1")"; then
+    close_and_check_role && detach && replicate_from "$1"
   fi
 }
 
-# A replica keeps trying its master's old IP address for a minute. Switching to another master forces a new connection.
-is_stuck_connecting() { [ "$(role_of 127.0.0.1 | cut -d ' ' -f 3)" = connecting ]; }
+# Keeps sentinels from changing this replica's role, and succeeds if they haven't changed it since it was read. A survey can take seconds,
+# and REPLICAOF would undo a promotion that happened in that time.
+close_and_check_role() { refuse_promotion && (read_status 127.0.0.1 && [ "$role:$upstream" = "slave:$followed" ]); }
+
+# must_reconnect HOST: succeeds if this replica uses another name for its master, or may be trying the master's old IP address. It would
+# keep trying that address for a minute, but switching to another master and back forces a new connection.
+must_reconnect() {
+  case $(role_of 127.0.0.1) in
+    *' connecting') ;;
+    "slave $1 "* | master | '') return 1 ;;
+  esac
+}
 
 # Promotes this node if the records show that it should be the master.
 elect() {
-  is_elected || return
+  is_elected && close_and_check_role || return
   [ "$my_state" != ready ] || my_offset=$position
   set_state candidate
   [ "$followed" = "$node" ] || detach

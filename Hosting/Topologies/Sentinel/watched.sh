@@ -39,10 +39,11 @@ info_milliseconds=10000
 
 # sentinels_where CONDITION: prints the sentinels in $reports that match an awk condition.
 sentinels_where() {
-  echo "$reports" | awk -v self="$node" "NF { master = \$2; view = \$4; restriction = \$5; if ($1) print \$1 }"
+  echo "$reports" | awk -v self="$node" "NF { master = \$2; epoch = \$3; view = \$4; restriction = \$5; if ($1) print \$1 }"
 }
 is_majority() { [ "$(count "$(sentinels_where "$1" | xargs)")" -ge "$(quorum)" ]; }
 reported_master() { echo "$reports" | awk 'NR == 1 { print $2 }'; }
+reported_epoch() { echo "$reports" | awk 'NR == 1 { print $3 + 0 }'; }
 is_failing_over() { ask_sentinels | grep -q ' changing '; }
 can_promote() { reports=$(ask_sentinels) && is_majority 1 || because 'waiting for a majority of the sentinels to respond'; }
 
@@ -108,7 +109,7 @@ announcement_delay=3
 # Decides whether a node that finds itself promoted may claim an epoch. The sentinels may have given up on it and promoted another node.
 accept_promotion() {
   predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay))
-  is_promotion_current && return
+  is_promotion_current && predecessor_epoch=$(reported_epoch) && return
   named=$(reported_master)
   if must_yield_to "$named" && is_master "$named"; then
     log "stepping down, because the sentinels monitor $named" && replicate_from "$named"
@@ -120,14 +121,18 @@ is_promotion_current() {
   [ "$(reported_master)" != "$node" ] || return 0
   is_majority "view == \"none\" || master == \"$my_master\"" || return
   copies=$(survey_members)
-  [ -z "$(copies_where "name != self && (role == \"master\" || epoch > $my_epoch && master != self)")" ]
+  ! has_rival
 }
-record_unclaimed_role() { if is_promotion_current; then claim_epoch 0; else assume_master "$node"; fi; }
+has_rival() { [ -n "$(copies_where "name != self && (role == \"master\" || epoch > $my_epoch && master != self)")" ]; }
+record_unclaimed_role() {
+  checked_at=$(date +%s)
+  if is_promotion_current; then claim_epoch 0; else assume_master "$node"; fi
+}
 
 # Tells the sentinels before this node promotes itself. If they kept naming an earlier master, that node could resume on their word.
 prepare_promotion() {
   reports=$(ask_sentinels) announce_at=0
-  predecessor=$(reported_master)
+  predecessor=$(reported_master) predecessor_epoch=$(reported_epoch)
   [ -z "$(sentinels_where 'view != "none" && master != self')" ] || { announce "$node" && reports=$(ask_sentinels); }
   [ -z "$(copies_where 'name != self && master == name')$missing" ] || is_majority 'view == "none" || master == self' ||
     wait_because 'waiting for a majority of the sentinels to respond'
@@ -137,21 +142,27 @@ prepare_promotion() {
 confirm_leadership() {
   reports=$(ask_sentinels)
   ! is_majority 'master == self' || predecessor=
-  for named in $(echo "$reports" | awk -v self="$node" '$2 != self && $2 != "-" { print $2 }' | sort -u); do
+  named=$(echo "$reports" | awk -v self="$node" 'NF && $2 != self && $2 != "-" { print $2; exit }')
+  if [ -n "$named" ]; then
     [ "$(date +%s)" -ge "${announce_at:-0}" ] && is_superseded "$named" && announce "$node"
     return 1
-  done
+  fi
   ! is_closed_to_sentinels 127.0.0.1 || open_to_sentinels
   ! is_handing_over || return 0
   for host in $(sentinels_where 'master == self && view == "healthy" && restriction != "-"'); do release_sentinel "$host"; done
   [ -z "$(sentinels_where 'restriction != "-"')" ]
 }
 
-# Succeeds if a node isn't a master, or is the master that this node replaced and doesn't respond.
+# Succeeds if a node isn't a master, or is the master that this node replaced and doesn't respond. The survey must be newer than $reports.
+# It then shows any earlier failover, and a later one has an epoch that makes the sentinels ignore this node's announcement.
 is_superseded() {
-  [ -z "$(copies_where 'role == "master" && name != self')" ] &&
-    { [ -z "$(missing_from_survey "$1")" ] || [ "$1" = "${predecessor-}" ]; }
+  copies=$(survey_members)
+  is_master 127.0.0.1 && ! has_rival || return
+  [ -z "$(missing_from_survey "$1")" ] || is_predecessor "$1"
 }
+
+# The sentinels may have promoted the predecessor again, in a later epoch.
+is_predecessor() { [ "$1" = "${predecessor-}" ] && [ -z "$(sentinels_where "master == \"$1\" && epoch > $predecessor_epoch")" ]; }
 
 release_sentinel() {
   query_sentinel "$1" sentinel set "$service" down-after-milliseconds "$down_after" >/dev/null
@@ -162,7 +173,7 @@ unmute_sentinel() { query_sentinel "$1" sentinel set "$service" rename-command S
 # announce MASTER: makes the sentinels in $reports switch to a master, with a higher configuration epoch than any of them has.
 announce() {
   log "announcing $1 to the sentinels"
-  config_epoch=$(echo "$reports" | awk 'NR == 1 { print $3 + 1 }')
+  config_epoch=$(($(reported_epoch) + 1))
   (for host in $(sentinels_where 'view != "none"'); do announce_to "$host" "$(host_of "$1")" & done && wait) >/dev/null
 }
 
