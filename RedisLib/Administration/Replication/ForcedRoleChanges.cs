@@ -9,15 +9,20 @@ internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
     /// </summary>
     private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(2);
 
+    private static readonly RedisCommand Replication = RedisCommand.Create("INFO", "replication");
+    private static readonly RedisCommand Multi = RedisCommand.Create("MULTI");
+
     /// <summary>Makes replicas replicate from another master. Replicas that fail or are slow to connect are logged and skipped.</summary>
     public Task RepointAsync(IEnumerable<DataNodeReport> replicas, RedisEndpoint master) => Task.WhenAll(replicas.Select(async replica =>
     {
         try
         {
-            await ReplicateAsync(replica.Endpoint, master, CancellationToken.None).ConfigureAwait(false);
+            await (nodes.Sentinels.Count > 0
+                ? ReplicateIfUnchangedAsync(replica, master)
+                : ReplicateAsync(replica.Endpoint, master, CancellationToken.None)).ConfigureAwait(false);
             await WaitUntilSyncedAsync(replica.Endpoint, master, ReconnectTimeout, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (RedisAdministrationException exception)
+        catch (RedisException exception)
         {
             nodes.Logger.ReplicaNotSynchronized(replica.Endpoint, master, exception.Message);
         }
@@ -45,4 +50,27 @@ internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
             timeout,
             $"syncing with {master}",
             cancellationToken);
+
+    /// <summary>Makes a replica follow the master, unless a sentinel has promoted or repointed it since the report.</summary>
+    /// <remarks>
+    /// A sentinel disconnects a server's clients when it changes its role. That discards the open transaction, so <c>EXEC</c> succeeds only
+    /// if the reply to <c>INFO</c> is still current.
+    /// </remarks>
+    private async Task ReplicateIfUnchangedAsync(DataNodeReport replica, RedisEndpoint master)
+    {
+        var pool = nodes.CreatePool(AdministeredNodes.CommandTimeout);
+        await using (pool.ConfigureAwait(false))
+        {
+            var connection = pool.Get(replica.Endpoint);
+            await connection.WaitUntilConnectedAsync().ConfigureAwait(false);
+            var replies = await connection.SendBatchAsync(
+                [Replication, Multi, RedisCommand.Create("REPLICAOF", master.Host, master.Port)]).ConfigureAwait(false);
+            if (RoleReply.ParseInfo(replies[0].AsString()) is { Role: NodeRole.Replica } role && role.Master == replica.Role?.Master)
+            {
+                nodes.Logger.Step(replica.Endpoint, "REPLICAOF");
+                await AdministeredNodes.RunAsync(connection, RedisCommand.Create("EXEC"), CancellationToken.None).ConfigureAwait(false);
+                await nodes.SaveConfigurationAsync(replica.Endpoint, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+    }
 }

@@ -19,6 +19,9 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     /// </remarks>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5.5);
 
+    private static readonly RedisCommand Failover = RedisCommand.Create("CLUSTER", "FAILOVER");
+
+    private readonly GuardedCommands _guarded = new(nodes);
     private readonly ConcurrentDictionary<(RedisEndpoint Node, string Name), string> _originalSettings = new();
     private readonly int _initialMasters = initial.Masters;
     private volatile TopologySpecification _specification = initial;
@@ -57,7 +60,9 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             ? null
             : await DatasetVersion.TryReadAsync(nodes, oldReport.Endpoint, cancellationToken).ConfigureAwait(false);
 
-        await StartFailoverAsync(target, isForced, cancellationToken).ConfigureAwait(false);
+        await (isForced
+            ? _guarded.ForceFailoverAsync(target, oldMaster.Id, "FORCE", cancellationToken)
+            : StartFailoverAsync(target, cancellationToken)).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
         var isAnnounced = false;
         await AdministeredNodes.PollAsync(
@@ -78,7 +83,9 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
                     // Ignore the reply: a replica that has been promoted in the meantime rejects the command.
                     var mustBeForced = ClusterFailover.MustBeForced(seen, target);
                     isForced |= mustBeForced;
-                    _ = await nodes[target].SendAsync(CreateFailoverCommand(mustBeForced), token).ConfigureAwait(false);
+                    await (mustBeForced
+                        ? _guarded.ForceFailoverAsync(target, oldMaster.Id, "FORCE", token)
+                        : nodes[target].SendAsync(Failover, token).AsTask()).ConfigureAwait(false);
                     attempt = new Deadline(TimeProvider.System, AttemptTimeout);
                 }
 
@@ -108,9 +115,8 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         }
 
         // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.
-        var hasMajority = report!.IsMajority(reports.Count(one => one.SlotCount > 0));
-        var command = RedisCommand.Create("CLUSTER", "FAILOVER", hasMajority ? "FORCE" : "TAKEOVER");
-        await nodes.RunAsync(replica, command, cancellationToken).ConfigureAwait(false);
+        var mode = report!.IsMajority(reports.Count(one => one.SlotCount > 0)) ? "FORCE" : "TAKEOVER";
+        await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
         ClusterNodeReport? owner = null;
         await AdministeredNodes.PollAsync(
@@ -120,7 +126,8 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
                 owner = Array.Find(seen, one => one.Myself is { } myself && ClusterPlan.Owns(myself, slots.First));
                 if (owner is null && attempt.HasPassed)
                 {
-                    _ = await nodes.TrySendAsync(replica, command, token).ConfigureAwait(false);
+                    await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, token)
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     attempt = new Deadline(TimeProvider.System, AttemptTimeout);
                 }
 
@@ -210,17 +217,16 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
 
     /// <summary>Sends CLUSTER FAILOVER until the replica accepts it.</summary>
     /// <remarks>A replica rejects the command if its master is marked as failed, or if its cluster bus link is down.</remarks>
-    private Task StartFailoverAsync(RedisEndpoint replica, bool isForced, CancellationToken cancellationToken)
+    private Task StartFailoverAsync(RedisEndpoint replica, CancellationToken cancellationToken)
     {
-        var command = CreateFailoverCommand(isForced);
-        nodes.Logger.Step(replica, AdministeredNodes.GetStepName(command));
+        nodes.Logger.Step(replica, AdministeredNodes.GetStepName(Failover));
         return AdministeredNodes.PollAsync(TrySendAsync, AdministeredNodes.FailoverTimeout, $"failover to {replica}", cancellationToken);
 
         async Task<string?> TrySendAsync(CancellationToken token)
         {
             try
             {
-                await AdministeredNodes.RunAsync(nodes[replica], command, token).ConfigureAwait(false);
+                await AdministeredNodes.RunAsync(nodes[replica], Failover, token).ConfigureAwait(false);
                 return null;
             }
             catch (RedisAdministrationException exception) when (exception.InnerException is RedisServerException rejection
@@ -230,13 +236,6 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             }
         }
     }
-
-    /// <summary>
-    /// Creates the CLUSTER FAILOVER command. A normal failover coordinates with the current master, while a forced failover needs only the
-    /// votes of the other masters.
-    /// </summary>
-    private static RedisCommand CreateFailoverCommand(bool isForced) =>
-        isForced ? RedisCommand.Create("CLUSTER", "FAILOVER", "FORCE") : RedisCommand.Create("CLUSTER", "FAILOVER");
 
     /// <summary>
     /// Sends each node its next cluster setup commands. Returns the reason that the cluster isn't ready yet, or null when it is.
@@ -260,18 +259,20 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             var myself = reports.First(report => report.Endpoint == step.Node).Myself!;
             if (step.Arguments is not ["REPLICATE", var masterId] || assigned.Add((myself.Id, masterId)) || myself.MasterId != masterId)
             {
-                await ExecuteStepAsync(step, cancellationToken).ConfigureAwait(false);
+                await ExecuteStepAsync(step, myself, cancellationToken).ConfigureAwait(false);
             }
         }
 
         return ClusterPlan.GetPendingReason(reports);
     }
 
-    private async Task ExecuteStepAsync(ClusterStep step, CancellationToken cancellationToken)
+    private async Task ExecuteStepAsync(ClusterStep step, ClusterNode observed, CancellationToken cancellationToken)
     {
         try
         {
-            await RunAsync(step, cancellationToken).ConfigureAwait(false);
+            await (step.Arguments is ["FAILOVER", var mode]
+                ? _guarded.ForceFailoverAsync(step.Node, observed.MasterId!, mode, cancellationToken)
+                : RunAsync(step, cancellationToken)).ConfigureAwait(false);
         }
         catch (RedisAdministrationException exception) when (step.Arguments[0] == "ADDSLOTSRANGE" && IsUnknown(exception))
         {
@@ -282,10 +283,12 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         }
     }
 
-    public async Task RunAsync(ClusterStep step, CancellationToken cancellationToken)
+    public Task RunAsync(ClusterStep step, CancellationToken cancellationToken)
     {
         RedisArgument[] arguments = [.. step.Arguments.Select(argument => (RedisArgument)argument)];
-        _ = await nodes.RunAsync(step.Node, RedisCommand.Create("CLUSTER", arguments), cancellationToken).ConfigureAwait(false);
+        return step.Arguments is ["RESET", "SOFT"]
+            ? _guarded.DetachAsync(step.Node, cancellationToken)
+            : nodes.RunAsync(step.Node, RedisCommand.Create("CLUSTER", arguments), cancellationToken);
     }
 
     /// <summary>Returns whether the server rejected a subcommand as unknown. ADDSLOTSRANGE requires Redis 7 or later.</summary>

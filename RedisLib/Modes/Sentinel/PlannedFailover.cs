@@ -150,7 +150,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
 
     /// <summary>Sends the new master's address to the sentinels that match <paramref name="isOutdated"/>.</summary>
     /// <exception cref="RedisAdministrationException">The sentinels have started another failover.</exception>
-    private Task AnnounceAsync(PromotionIntent intent, SentinelReport[] reports, Func<SentinelReport, bool> isOutdated) =>
+    private Task<bool> AnnounceAsync(PromotionIntent intent, SentinelReport[] reports, Func<SentinelReport, bool> isOutdated) =>
         SentinelFailover.IsOvertaken(intent, reports)
             ? throw new RedisAdministrationException(
                 $"{intent.NewMaster} was promoted, but the sentinels then started another failover, so writes may have been lost.")

@@ -92,20 +92,30 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
                 AdministeredNodes.FailoverTimeout,
                 $"failover to {replica}",
                 cancellationToken).ConfigureAwait(false);
-            var newest = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
-            var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
-            if (Array.Find(roles, node => node.Endpoint == newest.CurrentMaster)?.Role?.Role == NodeRole.Master)
+            var roles = await nodes.ReadForChangeAsync(
+                nodes.ReadRolesAsync,
+                read => read.Where(node => node.Role is null).Select(node => node.Endpoint).Intersect([oldMaster, replica]),
+                cancellationToken).ConfigureAwait(false);
+            var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
+            var newest = FindNewest(sentinels);
+            if (newest.CurrentMaster != oldMaster)
             {
-                return newest.CurrentMaster != oldMaster
-                    ? new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true)
-                    : throw new RedisAdministrationException($"The master {oldMaster} is responding. Perform a normal failover instead.");
+                return new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true);
+            }
+
+            if (Array.Find(roles, node => node.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master)
+            {
+                throw new RedisAdministrationException($"The master {oldMaster} is responding. Perform a normal failover instead.");
             }
 
             _ = ReplicaSelection.ChooseForced(roles, replica);
             specification.SavePromotionIntent?.Invoke(new(oldMaster, replica, newest.Master!.ConfigEpoch));
             await nodes.RunAsync(replica, RedisCommand.Create("REPLICAOF", "NO", "ONE"), CancellationToken.None).ConfigureAwait(false);
-            await _hello.AnnounceAsync(replica, await _steps.ReadAsync(CancellationToken.None).ConfigureAwait(false), _ => true)
-                .ConfigureAwait(false);
+            if (!await _hello.AnnounceAsync(replica, sentinels, _ => true).ConfigureAwait(false))
+            {
+                throw new RedisAdministrationException($"The sentinels started their own failover, so {replica} won't be the master.");
+            }
+
             await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);
             var others = roles.Where(node => node.Role?.Role == NodeRole.Replica && node.Endpoint != replica);
             await new ForcedRoleChanges(nodes).RepointAsync(others, replica).ConfigureAwait(false);
@@ -143,13 +153,12 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 
-    private async Task<SentinelReport> FindNewestSentinelAsync(CancellationToken cancellationToken)
-    {
-        var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
-        return SentinelHealthEvaluator.FindNewest(sentinels)
-            ?? throw new RedisAdministrationException(
-                $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
-    }
+    private async Task<SentinelReport> FindNewestSentinelAsync(CancellationToken cancellationToken) =>
+        FindNewest(await _steps.ReadAsync(cancellationToken).ConfigureAwait(false));
+
+    private SentinelReport FindNewest(SentinelReport[] sentinels) => SentinelHealthEvaluator.FindNewest(sentinels)
+        ?? throw new RedisAdministrationException(
+            $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
 
     private Task<SentinelReport[]> ReadSentinelsForChangeAsync(IEnumerable<RedisEndpoint> required, CancellationToken cancellationToken) =>
         nodes.ReadForChangeAsync(

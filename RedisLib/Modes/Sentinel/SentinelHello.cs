@@ -27,41 +27,68 @@ internal sealed class SentinelHello(TopologySpecification specification, Adminis
                 var id = await nodes.TrySendAsync(sender, RedisCommand.Create("SENTINEL", "MYID"), cancellationToken).ConfigureAwait(false);
                 if (id is { } reply)
                 {
-                    await SendAsync(receiver, sender, reply.AsString(), receiver.Master!.Endpoint, epoch: 0, cancellationToken)
-                        .ConfigureAwait(false);
+                    var hello = new Hello(receiver.Master!.Endpoint, CurrentEpoch: 0, ConfigEpoch: 0);
+                    await SendAsync(receiver, sender, reply.AsString(), hello, cancellationToken).ConfigureAwait(false);
                 }
             }
         }
     }
 
     /// <summary>Makes sentinels switch to a new master, which also ends their failovers. Unresponsive sentinels are skipped.</summary>
+    /// <remarks>
+    /// The announcement can be delayed until the sentinels have replaced the master. This method therefore first raises their current
+    /// epoch, so that any later election outranks the announcement, and then checks that there hasn't been an earlier one.
+    /// </remarks>
     /// <param name="master">The new master.</param>
-    /// <param name="reports">The reports from all sentinels.</param>
+    /// <param name="reports">The reports from all sentinels, which show that the master hasn't been replaced.</param>
     /// <param name="isOutdated">Selects the sentinels to notify.</param>
-    public async Task AnnounceAsync(RedisEndpoint master, IReadOnlyList<SentinelReport> reports, Func<SentinelReport, bool> isOutdated)
+    /// <returns><see langword="false"/> if nothing was announced because the sentinels have started another failover.</returns>
+    public async Task<bool> AnnounceAsync(
+        RedisEndpoint master, IReadOnlyList<SentinelReport> reports, Func<SentinelReport, bool> isOutdated)
     {
-        var epoch = reports.Max(report => report.Master?.ConfigEpoch ?? 0) + EpochStep;
-        await Task.WhenAll(reports.Where(report => report.Master is not null && isOutdated(report)).Select(async receiver =>
+        var outdated = reports.Where(report => report.Master is not null && isOutdated(report)).Select(one => one.Endpoint).ToList();
+        if (outdated.Count == 0)
         {
-            if (receiver.Sentinels is [var peer, ..])
-            {
-                await SendAsync(receiver, peer.Endpoint, peer.Fields["runid"], master, epoch, CancellationToken.None).ConfigureAwait(false);
-                return;
-            }
+            return true;
+        }
 
-            // A sentinel without peers must forget the made-up sender, which would count toward the majority.
-            await SendAsync(receiver, receiver.Endpoint, new('0', 40), master, epoch, CancellationToken.None).ConfigureAwait(false);
-            var reset = RedisCommand.Create("SENTINEL", "RESET", specification.ServiceName);
-            await nodes.TrySendAsync(receiver.Endpoint, reset, CancellationToken.None).ConfigureAwait(false);
-        })).ConfigureAwait(false);
+        var knownEpoch = reports.Max(report => report.Master?.ConfigEpoch ?? 0);
+        var hello = new Hello(master, CurrentEpoch: knownEpoch + EpochStep, ConfigEpoch: 0);
+        await Task.WhenAll(reports.Where(one => one.Sentinels.Count > 0).Select(one => SendAsPeerAsync(one, hello))).ConfigureAwait(false);
+
+        var latest = await new SentinelSteps(specification, nodes).ReadAsync(CancellationToken.None).ConfigureAwait(false);
+        if (SentinelFailover.IsOvertaken(new(master, master, knownEpoch), latest))
+        {
+            return false;
+        }
+
+        await Task.WhenAll(latest.Where(report => report.Master is not null && outdated.Contains(report.Endpoint))
+            .Select(receiver => SendAsPeerAsync(receiver, hello with { ConfigEpoch = hello.CurrentEpoch }))).ConfigureAwait(false);
+        return true;
     }
 
-    private async Task SendAsync(
-        SentinelReport receiver, RedisEndpoint sender, string id, RedisEndpoint master, long epoch, CancellationToken cancellationToken)
+    private async Task SendAsPeerAsync(SentinelReport receiver, Hello hello)
     {
+        if (receiver.Sentinels is [var peer, ..])
+        {
+            await SendAsync(receiver, peer.Endpoint, peer.Fields["runid"], hello, CancellationToken.None).ConfigureAwait(false);
+            return;
+        }
+
+        // A sentinel without peers must forget the made-up sender, which would count toward the majority.
+        await SendAsync(receiver, receiver.Endpoint, new('0', 40), hello, CancellationToken.None).ConfigureAwait(false);
+        var reset = RedisCommand.Create("SENTINEL", "RESET", specification.ServiceName);
+        await nodes.TrySendAsync(receiver.Endpoint, reset, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private async Task SendAsync(SentinelReport receiver, RedisEndpoint sender, string id, Hello hello, CancellationToken cancellationToken)
+    {
+        var (master, currentEpoch, configEpoch) = hello;
         var message = FormattableString.Invariant(
-            $"{sender.Host},{sender.Port},{id},{epoch},{specification.ServiceName},{master.Host},{master.Port},{epoch}");
+            $"{sender.Host},{sender.Port},{id},{currentEpoch},{specification.ServiceName},{master.Host},{master.Port},{configEpoch}");
         await nodes.TrySendAsync(receiver.Endpoint, RedisCommand.Create("PUBLISH", "__sentinel__:hello", message), cancellationToken)
             .ConfigureAwait(false);
     }
+
+    private readonly record struct Hello(RedisEndpoint Master, long CurrentEpoch, long ConfigEpoch);
 }

@@ -259,10 +259,12 @@ public sealed class SentinelAdministratorTests
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
         await nodes.WaitUntilReadyAsync(nodes.Sentinels, CancellationToken.None);
         var reports = await ReadSentinelsAsync(nodes, CancellationToken.None);
-        var hello = new SentinelHello(servers.Specification, nodes);
-        await Task.WhenAll(
-            hello.AnnounceAsync(servers.DataNodes[1].Endpoint, reports, report => report == reports[0]),
-            hello.AnnounceAsync(servers.DataNodes[0].Endpoint, reports, report => report != reports[0]));
+        await Task.WhenAll(reports.Select(report =>
+        {
+            var (peer, master) = (report.Sentinels[0], servers.DataNodes[report == reports[0] ? 1 : 0].Endpoint);
+            var hello = $"{peer.Endpoint},{peer.Fields["runid"]},5,{SentinelServers.ServiceName},{master},5".Replace(':', ',');
+            return nodes.RunAsync(report.Endpoint, RedisCommand.Create("PUBLISH", "__sentinel__:hello", hello), CancellationToken.None);
+        }));
 
         await administrator.FormAsync(CancellationToken.None);
 
