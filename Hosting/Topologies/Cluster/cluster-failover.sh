@@ -105,9 +105,11 @@ guard_shard() {
 # This file exists while a node that started as a master doesn't know whether it's still the master.
 unproven_marker=/tmp/unproven
 is_proven_master() { [ ! -e $unproven_marker ]; }
-record_unclaimed_role() { ! is_proven_master || claim_epoch 0; }
+record_unclaimed_role() { ! is_proven_master || is_detached || claim_epoch 0; }
 
 lead_shard() {
+  ! is_detached || rewrite_detached_files || return
+  is_rewriting_files=
   [ ! -e $promotion_request ] || { rm -f $unproven_marker && confirm_promotion; }
   is_proven_master || can_resume || return
   rm -f $unproven_marker
@@ -145,7 +147,7 @@ hears_owner() { sees_owner "$1" '!is_ping_pending'; }
 trusts_owner() { sees_owner "$1" '!is_ping_pending && flags !~ /,fail/'; }
 
 # A replica of version 0.6 or earlier doesn't take over on its own. This function always fails.
-ask_legacy_replica() { ! is_legacy "$chosen" || query "$chosen" cluster failover force >/dev/null; return 1; }
+ask_legacy_replica() { ! is_legacy "$chosen" || force_failover "$chosen" force; return 1; }
 
 # Sets $copies, $missing and $chosen for this shard. A record that names another master may be from another shard, so it ranks lowest.
 survey_shard() {
@@ -206,27 +208,27 @@ replace_owner() {
     [ ! -e $promotion_request ] || answer_promotion "$node is still synchronizing with $owner, which is running as the master."
     stop_waiting
   elif [ -e $promotion_request ]; then
-    force_failover takeover
+    force_failover 127.0.0.1 takeover
   elif [ -n "$missing" ] && ! prefers_availability; then
     wait_for_nodes "$missing" "$(copies_where "name != \"$owner\"" | head -n 1)"
   elif [ "$chosen" != "$node" ] || is_writing_first_aof || [ -n "$(copies_where 'state == "starting"')" ]; then
     wait_because "waiting for $chosen, which has the latest writes, to serve the shard"
   elif [ "$(date +%s)" -ge "${next_election:-0}" ] && [ -n "$(nodes_where "id == \"$owner_id\" && has_slots")" ]; then
     log "taking over from $owner, which is unreachable or doesn't have the latest writes"
-    force_failover force
+    force_failover 127.0.0.1 force
     next_election=$(($(date +%s) + manual_failover_seconds))
   fi
 }
 
-# force_failover MODE: runs CLUSTER FAILOVER with FORCE or TAKEOVER. That replaces whichever master the replica has at that moment, and a
-# resize can assign it to another one. The Lua script checks the master and starts the failover atomically. If the server denies EVAL, the
-# check is a separate command.
+# force_failover REPLICA MODE: runs CLUSTER FAILOVER with FORCE or TAKEOVER. That replaces whichever master the replica has at that moment,
+# and an election or a resize can give it another one. The Lua script checks the master and starts the failover atomically. If the server
+# denies EVAL, the check is a separate command.
 force_failover_script="if not redis.call('cluster', 'nodes'):find('myself,slave%S* ' .. ARGV[1]) then return 'SKIPPED' end
 return redis.call('cluster', 'failover', ARGV[2])"
 force_failover() {
-  case $(query_self eval "$force_failover_script" 0 "$owner_id" "$1") in
+  case $(query "$1" eval "$force_failover_script" 0 "$owner_id" "$2") in
     OK | SKIPPED | '') ;;
-    *) query_self cluster nodes | grep -q "myself,slave[^ ]* $owner_id" && query_self cluster failover "$1" >/dev/null ;;
+    *) query "$1" cluster nodes | grep -q "myself,slave[^ ]* $owner_id" && query "$1" cluster failover "$2" >/dev/null ;;
   esac
 }
 

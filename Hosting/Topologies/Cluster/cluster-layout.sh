@@ -45,7 +45,7 @@ describe_node() {
     /^config_file:\/tmp\/placement\// { split($0, path, "/") }
     /^role:/ { state = $0 == "role:master" ? "up" : "syncing" }
     /^master_link_status:up/ { state = "up" }
-    /^~[^,]*,(starting|closed|stopping),/ { if (state) state = "syncing" }
+    /^~[^,]*,(starting|closed|stopping),/ || /^~[^,]*,ready,/ && master == "-" { if (state) state = "syncing" }
     function known(value) { return value == "" ? "-" : value }
     END {
       is_member = index(members, " " at[2] " ") > 0

@@ -16,6 +16,7 @@ wait_to_start() {
   address=$(own_address)
   [ -s /data/nodes.conf ] || rm -f $saved_record_file
   restore_record
+  ! is_detached || { delete_detached_files && restore_record; } || refuse_to_start 'failed to delete its outdated files in /data.'
   : >$unproven_marker
   [ ! -s /data/nodes.conf ] || return 0
   placeholder_settings | $server - >/dev/null &
@@ -56,6 +57,28 @@ explain_lost_data() {
   wait_because 'this node has lost its data, and is waiting for a replica to take over'
 }
 accepts_loss() { [ -e $promotion_request ] || prefers_availability; }
+
+# Succeeds if CLUSTER RESET has turned this replica into an empty master. Its files still have the keys of its former shard, and a restart
+# would bring them back and claim their slots. The record keeps naming the former master until those files are gone.
+is_detached() {
+  [ "$my_master" != "$node" ] && [ "$my_master" != - ] &&
+    awk '$3 ~ /myself,master/ && NF == 8 { found = 1 } END { exit !found }' /data/nodes.conf
+}
+delete_detached_files() {
+  log 'deleting its copy of the shard that it was detached from'
+  aof_files=/data/$(file_setting appenddirname appendonlydir)/$(file_setting appendfilename appendonly.aof)
+  rm -f "$aof_files.manifest" "$aof_files".*.base.* "$aof_files".*.incr.aof "$(snapshot_file)"
+}
+
+# Replaces the files of a running server, and fails until the new AOF is complete.
+rewrite_detached_files() {
+  if [ -z "${is_rewriting_files-}" ]; then
+    set_state closed && rm -f "$(snapshot_file)" || return
+    [ "$(configured_storage)" != aof ] || { configure 127.0.0.1 appendonly no && configure 127.0.0.1 appendonly yes; } || return
+    is_rewriting_files=yes
+  fi
+  read_status 127.0.0.1 && [ "$rewrite" = no ] && ! has_temporary_aof
+}
 
 # Prints the slot ranges to reclaim, or fails if the node must wait. It combines the views of all peers, because a peer may not have
 # learned this node's name or slots.

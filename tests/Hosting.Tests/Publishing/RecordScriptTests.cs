@@ -87,9 +87,34 @@ public sealed class RecordScriptTests
             """),
         StringComparison.Ordinal);
 
-    private static async Task<string> RunAsync(string commands)
+    [Theory]
+    [InlineData("n2", "myself,master - 0 0 1 connected", false)]
+    [InlineData("n1", "myself,master - 0 0 1 connected", true)]
+    [InlineData("-", "myself,master - 0 0 1 connected", true)]
+    [InlineData("n2", "myself,master - 0 0 1 connected 0-100", true)]
+    [InlineData("n2", "myself,master - 0 0 1 connected [5-<-b]", true)]
+    [InlineData("n2", "myself,slave b 0 0 1 connected", true)]
+    public async Task A_cluster_node_starts_without_its_files_only_if_it_was_detached(string master, string state, bool keepsFiles)
     {
-        string[] files = ["node.sh", NodeScript.Records, NodeScript.Replication];
+        var remaining = await RunAsync(
+            $$"""
+            getent() { :; }
+            mkdir data/appendonlydir
+            for file in manifest 1.base.rdb 1.incr.aof backup; do : >data/appendonlydir/appendonly.aof.$file; done
+            echo 'a 10.0.0.1:6379@16379,n1 {{state}}' >data/nodes.conf
+            echo 10 {{master}} 50 confirmed aof stopped >data/record-v1
+            unproven_marker=unproven
+            wait_to_start >/dev/null && ls data/appendonlydir
+            """,
+            "cluster.sh");
+
+        Assert.Contains("appendonly.aof.backup", remaining, StringComparison.Ordinal);
+        Assert.Equal(keepsFiles ? 4 : 1, remaining.Split('\n').Length);
+    }
+
+    private static async Task<string> RunAsync(string commands, string topologyFile = NodeScript.Replication)
+    {
+        string[] files = ["node.sh", NodeScript.Records, topologyFile];
         var functions = string.Concat(files.Select(NodeScript.Read))
             .Replace("/data/", "./data/", StringComparison.Ordinal).Replace("=/tmp/", "=./", StringComparison.Ordinal);
         var script = $$"""

@@ -40,6 +40,11 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         Resize("remove-replica", size => size with { Replicas = size.Replicas + 1 }, size => size),
         Resize("add-shard", size => size, size => size with { Shards = 4 }) with { AppliesTo = world => world.IsCluster },
         Resize("remove-shard", size => size with { Shards = 4 }, size => size) with { AppliesTo = world => world.IsCluster },
+        new("replica-to-shard", (scene, _) => TurnReplicaIntoShardAsync(scene))
+        {
+            AppliesTo = world => world is { IsLocal: false, IsCluster: true },
+            GetInitialSize = _ => new(Replicas: 2),
+        },
         new("add-replicas-and-update", (scene, _) => AddReplicasAndUpdateAsync(scene), SlowLoad)
         {
             AppliesTo = world => world is { IsLocal: false, IsCluster: false, IsRaft: false },
@@ -158,6 +163,13 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         }
 
         Array.ForEach(scene.Testbed.Writers, writer => writer.Start());
+    }
+
+    /// <summary>Adds a shard without adding nodes. The restart shows whether the former replica's files still have its keys.</summary>
+    private static async Task TurnReplicaIntoShardAsync(Scene scene)
+    {
+        await scene.Deployment.ResizeAsync(new(Replicas: 1, Shards: 4));
+        await DownUpAsync(scene with { Nodes = scene.Deployment.Nodes });
     }
 
     /// <summary>One <c>docker compose up</c> adds two replicas and recreates all containers, as a new image tag would.</summary>

@@ -72,6 +72,13 @@ internal static class Inspection
                 return $"{node} reports that the cluster is down";
             }
 
+            // A published cluster finishes its moves on its own. Redis 7.0 also imports a slot if it loads keys that it doesn't own.
+            if (!deployment.World.IsLocal && await deployment.QueryAsync(node, "CLUSTER", "NODES") is string nodes
+                && nodes.Contains("-<-", StringComparison.Ordinal))
+            {
+                return $"{node} is importing a slot";
+            }
+
             views.Add(string.Join(' ', ranges.Cast<object[]>().Select(range => $"{range[0]}:{((object[])range[2])[2]}").Order()));
         }
 

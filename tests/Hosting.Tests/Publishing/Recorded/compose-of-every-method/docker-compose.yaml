@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9b475d61"
+      redis-topologies.script: bad5d250
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "9b475d61"
+      redis-topologies.script: bad5d250
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "877195b8"
+      redis-topologies.script: b6293b3e
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: a570c3c9
+      redis-topologies.script: "3e0da42b"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
