@@ -132,12 +132,12 @@ connect_to() {
 # and REPLICAOF would undo a promotion that happened in that time.
 close_and_check_role() { refuse_promotion && (read_status 127.0.0.1 && [ "$role:$upstream" = "slave:$followed" ]); }
 
-# must_reconnect HOST: succeeds if this replica uses another name for its master, or may be trying the master's old IP address. It would
-# keep trying that address for a minute, but switching to another master and back forces a new connection.
+# must_reconnect HOST: succeeds if this replica uses the idle port or another name for its master, or may be trying the master's old IP
+# address. It would keep trying that address for a minute, but switching to another master and back forces a new connection.
 must_reconnect() {
-  case $(role_of 127.0.0.1) in
-    *' connecting') ;;
-    "slave $1 "* | master | '') return 1 ;;
+  case $(query_self role | head -n 4 | xargs) in
+    slave*' connecting') ;;
+    "slave $1 $port "* | master* | '') return 1 ;;
   esac
 }
 

@@ -12,7 +12,7 @@ public sealed class OutdatedSurveyScriptTests
     [Theory]
     [InlineData("connect_to 127.0.0.2", "127.0.0.2")]
     [InlineData("connect_to 127.0.0.3", "127.0.0.3")]
-    [InlineData("role_of() { echo slave 127.0.0.2 connecting; }; connect_to 127.0.0.2", "127.0.0.2")]
+    [InlineData("must_reconnect() { :; }; connect_to 127.0.0.2", "127.0.0.2")]
     [InlineData("is_elected() { :; }; survey_members() { :; }; prepare_promotion() { false; }; elect", "127.0.0.1")]
     public async Task A_replica_that_a_sentinel_promotes_at_any_step_stays_the_master(string action, string expectedMaster)
     {
@@ -40,6 +40,20 @@ public sealed class OutdatedSurveyScriptTests
         string[] allowed = ["OK: master", $"NOPERM: slave {expectedMaster}", $"unsent: slave {expectedMaster}"];
         Assert.Equal(allowed[0], results[0]);
         Assert.All(results, result => Assert.Contains(result, allowed));
+    }
+
+    /// <summary>With TLS, a restarted replica already names its last master, but with a port on which nothing listens.</summary>
+    [Fact]
+    public async Task A_replica_that_waits_on_the_idle_port_connects_to_its_master()
+    {
+        await using var server = await RedisProcess.StartAsync();
+
+        Assert.Equal($"127.0.0.2 {server.Endpoint.Port}", await RunAsync($$"""
+            port={{server.Endpoint.Port}} server_port=$port idle_port=1 followed=127.0.0.2
+            query_self replicaof $followed $idle_port >/dev/null
+            connect_to $followed
+            query_self role | sed -n 2,3p | xargs
+            """));
     }
 
     /// <summary>The master last saw n2 as its replica. It replaced n3, which the sentinels monitored in epoch 4.</summary>
