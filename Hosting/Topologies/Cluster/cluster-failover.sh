@@ -158,6 +158,7 @@ survey_shard() {
 
 follow_shard() {
   rm -f $unproven_marker
+  is_rewriting_files=
   [ "$my_state" != master ] && { [ "$my_state" != ready ] || [ "$my_master" = "$owner" ]; } || close_replica
   close_if_resynchronizing
   was_ready=$my_state

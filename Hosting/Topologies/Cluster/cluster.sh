@@ -74,10 +74,17 @@ delete_detached_files() {
 rewrite_detached_files() {
   if [ -z "${is_rewriting_files-}" ]; then
     set_state closed && rm -f "$(snapshot_file)" || return
-    [ "$(configured_storage)" != aof ] || { configure 127.0.0.1 appendonly no && configure 127.0.0.1 appendonly yes; } || return
+    [ "$(configured_storage)" != aof ] || restart_aof || return
     is_rewriting_files=yes
   fi
   read_status 127.0.0.1 && [ "$rewrite" = no ] && ! has_temporary_aof
+}
+
+# Turns the AOF on again even if the first reply is lost, because the server may still have turned it off.
+restart_aof() {
+  configure 127.0.0.1 appendonly no
+  is_off=$?
+  configure 127.0.0.1 appendonly yes && [ $is_off = 0 ]
 }
 
 # Prints the slot ranges to reclaim, or fails if the node must wait. It combines the views of all peers, because a peer may not have

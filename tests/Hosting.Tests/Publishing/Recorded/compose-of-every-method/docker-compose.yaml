@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: bad5d250
+      redis-topologies.script: "7e0dd022"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: bad5d250
+      redis-topologies.script: "7e0dd022"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: b6293b3e
+      redis-topologies.script: "2630d983"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "3e0da42b"
+      redis-topologies.script: c460ca8e
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
