@@ -83,9 +83,10 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
                     // Ignore the reply: a replica that has been promoted in the meantime rejects the command.
                     var mustBeForced = ClusterFailover.MustBeForced(seen, target);
                     isForced |= mustBeForced;
-                    await (mustBeForced
+                    var retry = mustBeForced
                         ? _guarded.ForceFailoverAsync(target, oldMaster.Id, "FORCE", token)
-                        : nodes[target].SendAsync(Failover, token).AsTask()).ConfigureAwait(false);
+                        : nodes.TrySendAsync(target, Failover, token);
+                    await retry.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     attempt = new Deadline(TimeProvider.System, AttemptTimeout);
                 }
 

@@ -10,7 +10,7 @@ internal sealed class GuardedCommands(AdministeredNodes nodes)
         return redis.call('cluster', 'failover', ARGV[2])
         """;
 
-    private const string FlushIfEmptyScript = "if redis.call('dbsize') == 0 then redis.call('flushall') end";
+    private const string FlushIfEmptyScript = "if not redis.call('info', 'keyspace'):find('db%d') then redis.call('flushall') end";
 
     /// <summary>Forces a failover, unless the node is no longer a replica of the specified master.</summary>
     /// <remarks>

@@ -80,7 +80,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
     {
-        var oldMaster = (await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false)).CurrentMaster!.Value;
+        var initial = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
+        var oldMaster = initial.CurrentMaster!.Value;
         try
         {
             // Keep the sentinels from promoting a second replica.
@@ -100,7 +101,9 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             var newest = FindNewest(sentinels);
             if (newest.CurrentMaster != oldMaster)
             {
-                return new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true);
+                return newest.Master!.ConfigEpoch > initial.Master!.ConfigEpoch
+                    ? new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true)
+                    : throw new RedisAdministrationException("The sentinels don't agree on the master yet. Try again.");
             }
 
             if (Array.Find(roles, node => node.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master)
@@ -113,7 +116,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             await nodes.RunAsync(replica, RedisCommand.Create("REPLICAOF", "NO", "ONE"), CancellationToken.None).ConfigureAwait(false);
             if (!await _hello.AnnounceAsync(replica, sentinels, _ => true).ConfigureAwait(false))
             {
-                throw new RedisAdministrationException($"The sentinels started their own failover, so {replica} won't be the master.");
+                throw new RedisAdministrationException(
+                    $"The sentinels didn't accept {replica} as the master, because they didn't respond or started their own failover.");
             }
 
             await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);

@@ -37,12 +37,12 @@ internal sealed class SentinelHello(TopologySpecification specification, Adminis
     /// <summary>Makes sentinels switch to a new master, which also ends their failovers. Unresponsive sentinels are skipped.</summary>
     /// <remarks>
     /// The announcement can be delayed until the sentinels have replaced the master. This method therefore first raises their current
-    /// epoch, so that any later election outranks the announcement, and then checks that there hasn't been an earlier one.
+    /// epoch, so that any later election outranks the announcement, and then checks that no earlier one has replaced the master.
     /// </remarks>
     /// <param name="master">The new master.</param>
     /// <param name="reports">The reports from all sentinels, which show that the master hasn't been replaced.</param>
     /// <param name="isOutdated">Selects the sentinels to notify.</param>
-    /// <returns><see langword="false"/> if nothing was announced because the sentinels have started another failover.</returns>
+    /// <returns><see langword="false"/> if nothing was announced, because no sentinel responded or another failover began.</returns>
     public async Task<bool> AnnounceAsync(
         RedisEndpoint master, IReadOnlyList<SentinelReport> reports, Func<SentinelReport, bool> isOutdated)
     {
@@ -62,9 +62,10 @@ internal sealed class SentinelHello(TopologySpecification specification, Adminis
             return false;
         }
 
-        await Task.WhenAll(latest.Where(report => report.Master is not null && outdated.Contains(report.Endpoint))
-            .Select(receiver => SendAsPeerAsync(receiver, hello with { ConfigEpoch = hello.CurrentEpoch }))).ConfigureAwait(false);
-        return true;
+        var receivers = Array.FindAll(latest, report => report.Master is not null && outdated.Contains(report.Endpoint));
+        await Task.WhenAll(receivers.Select(receiver => SendAsPeerAsync(receiver, hello with { ConfigEpoch = hello.CurrentEpoch })))
+            .ConfigureAwait(false);
+        return receivers.Length > 0;
     }
 
     private async Task SendAsPeerAsync(SentinelReport receiver, Hello hello)

@@ -52,4 +52,24 @@ public sealed class GuardedCommandTests
         Task DetachAsync(RedisProcess node) =>
             administrator.RunAsync(ClusterStep.Create(node.Endpoint, "RESET", "SOFT"), CancellationToken.None);
     }
+
+    [ServerFact(CurrentServers.Valkey)]
+    [Trait("Duration", "Long")]
+    public async Task A_master_whose_keys_are_in_another_database_is_not_flushed()
+    {
+        await using var servers = await ClusterServers.StartAsync(
+            new RedisProcessOptions { Executable = CurrentServers.Find(CurrentServers.Valkey)!, ConfigLines = ["cluster-databases 2"] },
+            masters: 1);
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await using var administrator = new ClusterAdministrator(servers.Specification, nodes);
+        await administrator.FormAsync(CancellationToken.None);
+        var master = servers.DataNodes[0];
+        const string Write = "redis.call('select', 1) return redis.call('set', KEYS[1], 'value')";
+        await Eventually.Is(async () => await master.SendAsync("EVAL", Write, 1, "key") == "OK");
+
+        await Assert.ThrowsAsync<RedisAdministrationException>(
+            () => new GuardedCommands(nodes).DetachAsync(master.Endpoint, CancellationToken.None));
+
+        Assert.Contains("db1:keys=1", await master.SendAsync("INFO", "keyspace"), StringComparison.Ordinal);
+    }
 }
