@@ -39,8 +39,9 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
     /// <summary>Returns whether the server that owns a Redis key is bypassed. The key must include the cache's prefix.</summary>
     public bool IsRedisKeyBypassed(string key) => FindClient()?.Watchdog is { HasBypass: true } watchdog && watchdog.IsBypassed(key);
 
-    /// <summary>Returns whether the server that owns a key is still sending replies. If so, a late reply is queued behind others.</summary>
-    public bool IsReceiving(string key, TimeSpan period) => FindClient()?.Watchdog?.IsReceiving(keyPrefix + key, period) is true;
+    /// <summary>Returns whether the server that got a key's command is still sending replies. If so, its reply is behind others.</summary>
+    public bool IsReceiving(string key, long startedAt, TimeSpan period) =>
+        FindClient()?.Watchdog?.IsReceiving(keyPrefix + key, startedAt, period) is true;
 
     /// <summary>Waits until the client accepts commands again, for at most the command timeout. It waits only with FailFast.</summary>
     public async Task WaitWhileFailingFastAsync()

@@ -5,7 +5,9 @@ namespace RedisTopologies.Resilience.Caches;
 internal sealed class CacheGuard(
     CacheConnection connection, RedisResilienceOptions options, CacheTelemetry telemetry, CancellationToken stopped)
 {
-    private readonly Timeouts _timeouts = new(options.CacheTimeout, key => connection.IsReceiving(key, options.CacheTimeout));
+    private readonly Timeouts _timeouts =
+        new(options.CacheTimeout, (key, startedAt) => connection.IsReceiving(key, startedAt, options.CacheTimeout));
+
     private readonly Quarantine _quarantine = new(options.MaxEntryLifetime, TimeProvider.System);
     private readonly Replayer _invalidations = new(options.MaxPendingInvalidations, telemetry, stopped);
 

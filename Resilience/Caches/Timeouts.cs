@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
 namespace RedisTopologies.Resilience.Caches;
@@ -6,8 +7,8 @@ namespace RedisTopologies.Resilience.Caches;
 /// <summary>Times out the operations of one cache. A single loop checks all of them, because a timer for each call is costly.</summary>
 /// <remarks>Time is counted in iterations, so that a paused or starved process doesn't blame Redis for its own delay.</remarks>
 /// <param name="timeout">How long an operation can take.</param>
-/// <param name="isReceiving">Returns whether replies are still arriving from a key's server, which extends the wait.</param>
-internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
+/// <param name="isReceiving">Takes an operation's key and start time, and returns whether replies from its server extend the wait.</param>
+internal sealed class Timeouts(TimeSpan timeout, Func<string, long, bool> isReceiving)
 {
     /// <summary>The longest interval between checks, which limits how late a timeout or a cancellation is noticed.</summary>
     private static readonly TimeSpan MaxTick = TimeSpan.FromMilliseconds(50);
@@ -38,11 +39,12 @@ internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
         while (!_waits.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0);
     }
 
-    private bool HasExpired(TimeSpan age, string? key) => age > timeout && (key is null || !isReceiving(key));
+    private bool HasExpired(TimeSpan age, string? key, long startedAt) => age > timeout && (key is null || !isReceiving(key, startedAt));
 
     /// <summary>An awaitable that resumes its caller when the operation completes or the loop gives up on it.</summary>
     internal sealed class Wait(Timeouts owner, Task operation, string? key, CancellationToken token) : ICriticalNotifyCompletion
     {
+        private readonly long _startedAt = Stopwatch.GetTimestamp();
         private Task _operation = operation;
         private Action? _continuation;
         private TimeSpan _age;
@@ -72,7 +74,7 @@ internal sealed class Timeouts(TimeSpan timeout, Func<string, bool> isReceiving)
         public void Check()
         {
             _age += owner._tick;
-            if (_continuation is not null && (token.IsCancellationRequested || owner.HasExpired(_age, key)))
+            if (_continuation is not null && (token.IsCancellationRequested || owner.HasExpired(_age, key, _startedAt)))
             {
                 ThreadPool.UnsafeQueueUserWorkItem(static wait => wait.Resume(), this, preferLocal: false);
             }

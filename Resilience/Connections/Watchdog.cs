@@ -28,6 +28,7 @@ internal sealed class Watchdog
     private readonly WeakReference<ConnectionMultiplexer> _multiplexer;
     private readonly ConfigurationOptions _options;
     private readonly ConcurrentDictionary<EndPoint, ServerMonitor> _monitors = [];
+    private readonly Primaries _primaries = new();
     private readonly Schedule _refreshes = new(minSeconds: 0.5, maxSeconds: 30);
     private readonly List<string> _faults = [];
     private readonly string _endpoints;
@@ -77,9 +78,9 @@ internal sealed class Watchdog
     public bool IsBypassed(string key) =>
         _multiplexer.TryGetTarget(out var multiplexer) && GetOwner(multiplexer, key) is { } owner && Monitor(owner).Bypass.IsActive;
 
-    /// <summary>Returns whether the server that owns a key has sent any data within the specified period.</summary>
-    public bool IsReceiving(string key, TimeSpan period) => _multiplexer.TryGetTarget(out var multiplexer)
-        && GetOwner(multiplexer, key) is var owner
+    /// <summary>Returns whether the server that got a key's command has sent any data within the specified period.</summary>
+    public bool IsReceiving(string key, long startedAt, TimeSpan period) => _multiplexer.TryGetTarget(out var multiplexer)
+        && GetOwner(multiplexer, key) is { } owner && _primaries.WasSentTo(owner, startedAt)
         && Array.Find(GetServers(multiplexer), server => server.EndPoint.Equals(owner)) is { } found
         && Monitor(found).IsReceiving(found, period);
 
@@ -131,6 +132,7 @@ internal sealed class Watchdog
             Host.CountReconnection(_faults is [.., var fault] ? fault : Outage);
         }
 
+        _primaries.Observe(servers);
         _readFrom = servers.MinBy(server => (!server.IsConnected, server.IsReplica))!.EndPoint;
         var shards = _layout?.Nodes.Where(node => node is { IsReplica: false, Slots.Count: > 0 }).ToArray();
         HasBypass = shards?.Any(shard => Monitor(shard.EndPoint!).Bypass.IsActive) ?? Monitor(_readFrom).Bypass.IsActive;

@@ -26,6 +26,28 @@ public sealed class ProgressTests
         Assert.All(values, value => Assert.Equal(bytes, value?.Length));
     }
 
+    /// <summary>The client keeps the fill for the lost primary until its own timeout, while the other server answers every probe.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Replies_from_another_server_do_not_prolong_a_fill_for_a_lost_primary(bool isReplaced)
+    {
+        await using var primary = await RedisProcess.StartAsync();
+        await using var replica = await RedisProcess.StartAsync();
+        await replica.RunAsync($"REPLICAOF {primary.Endpoint.Host} {primary.Endpoint.Port}");
+        using var app = await CacheApp.StartAsync(
+            $"{primary.Endpoint},{replica.Endpoint},syncTimeout=600000", options => options.CacheTimeout = TimeSpan.FromSeconds(4));
+        await app.FillAsync(Api.Output, "old");
+        await primary.KillAsync();
+        await Eventually.Is(() => !app.Get<IConnectionMultiplexer>().GetServer($"{primary.Endpoint}").IsConnected);
+
+        var fill = app.Output.SetAsync(CacheApp.Key, [1], tags: null, TimeSpan.FromHours(1), default).AsTask();
+        Assert.False(fill.IsCompleted);
+        await (isReplaced ? replica.RunAsync("REPLICAOF NO ONE") : Task.CompletedTask);
+
+        await fill.WaitAsync(CacheApp.Patient);
+    }
+
     [Fact]
     public async Task One_frozen_shard_does_not_bypass_the_others()
     {
