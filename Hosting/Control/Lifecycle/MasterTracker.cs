@@ -136,6 +136,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
         {
             lock (_gate)
             {
+                IncludeJoiningNodes();
                 Write();
             }
         }
@@ -154,6 +155,18 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
             _supersededEpoch = _state.Master is null ? null : _supersededEpoch;
             _state = _state.Update(observed, names, time.GetElapsedTime(_start));
             _successor = null;
+        }
+    }
+
+    /// <summary>
+    /// Counts the nodes that a resize adds as in sync, but not as current. They start as replicas, and can copy the master's data before
+    /// they're observed. If the AppHost were killed then, the next run would mistake that copy for a second master's data.
+    /// </summary>
+    private void IncludeJoiningNodes()
+    {
+        if (!plan.Resource.PersistsRoles && plan.Membership.Resize is { } resize)
+        {
+            _state = _state with { InSync = _state.InSync.Union(resize.Joining).Except(_state.Diverged) };
         }
     }
 

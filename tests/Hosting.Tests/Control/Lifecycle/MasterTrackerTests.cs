@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using TestServers;
 
 namespace Hosting.Tests.Control.Lifecycle;
 
@@ -28,6 +29,21 @@ public sealed class MasterTrackerTests
 
         Assert.Equal("cache-2", memory.Master);
         Assert.Equal(expectedMaster, memory.GetMasterToReplicate("cache-1"));
+    }
+
+    [Fact]
+    public void A_node_that_a_resize_adds_is_saved_as_a_lagging_copy_before_it_is_observed()
+    {
+        using var directory = new TemporaryDirectory();
+        var cache = TestApplication.NewBuilder().AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process);
+        var plan = EnsureNodes(cache.WithDataDirectory(directory.Path).Resource).CreatePlan();
+        plan.Membership.Resize = new(Joining: ["cache-3"], Leaving: [], Shards: null);
+
+        new MasterTracker(plan, NullLogger.Instance, TimeProvider.System).Save();
+
+        var saved = plan.Directory.ReadState(RedisMode.MasterReplica)!;
+        Assert.Equal(["cache-3"], saved.InSync);
+        Assert.Empty(saved.Current!);
     }
 
     /// <summary>Forces the topology's lazily created nodes to be added to the application model, and returns the topology.</summary>
