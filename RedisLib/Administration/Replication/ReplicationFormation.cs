@@ -66,9 +66,17 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>
     /// <exception cref="RedisAdministrationException">A node would lose data. In that case, no node is modified.</exception>
-    public async Task FollowAsync(RedisEndpoint master, CancellationToken cancellationToken)
+    public Task FollowAsync(RedisEndpoint master, CancellationToken cancellationToken) =>
+        FollowAsync(master, nodes.DataNodes, cancellationToken);
+
+    /// <summary>Gives only the selected nodes their role as the master or its replica.</summary>
+    /// <exception cref="RedisAdministrationException">A node would lose data. In that case, no node is modified.</exception>
+    public async Task FollowAsync(RedisEndpoint master, IReadOnlyList<RedisEndpoint> selected, CancellationToken cancellationToken)
     {
-        var others = (await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false))
+        async Task<DataNodeReport[]> ReadSelectedAsync() =>
+            [.. (await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false)).Where(report => selected.Contains(report.Endpoint))];
+
+        var others = (await ReadSelectedAsync().ConfigureAwait(false))
             .Where(report => report.Role?.Role == NodeRole.Master && report.Endpoint != master)
             .ToList();
 
@@ -76,7 +84,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         await ThrowIfDataLossAsync(master, others, cancellationToken).ConfigureAwait(false);
         var pause = await WritePause.BeginAsync(nodes, others.Select(report => report.Endpoint), cancellationToken).ConfigureAwait(false);
         await using var held = pause.ConfigureAwait(false);
-        var reports = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
+        var reports = await ReadSelectedAsync().ConfigureAwait(false);
         ThrowIfRetired(reports);
         await ThrowIfDataLossAsync(master, reports, cancellationToken).ConfigureAwait(false);
         foreach (var report in reports.Where(report => report.Role is not null))

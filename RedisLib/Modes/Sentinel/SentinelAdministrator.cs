@@ -227,6 +227,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
         var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         await _hello.IntroduceAsync(sentinels, cancellationToken).ConfigureAwait(false);
+        await DemoteUndiscoveredMastersAsync(roles, sentinels, cancellationToken).ConfigureAwait(false);
         await (SentinelFailover.FindUnannouncedMaster(roles, sentinels) is { } master
             ? _hello.AnnounceAsync(master, sentinels, _ => true)
             : _steps.RestoreAsync(sentinels)).ConfigureAwait(false);
@@ -234,6 +235,21 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         return description.Health != TopologyHealth.Healthy ? description.ProblemText
             : Array.Find(sentinels, report => report.Master!.IsMuted) is { } muted ? $"{muted.Endpoint} has not finished a failover"
             : null;
+    }
+
+    /// <summary>Demotes the nodes that restarted as masters before a sentinel discovered them. No sentinel would ever do that.</summary>
+    /// <exception cref="RedisAdministrationException">One of them has data that the monitored master doesn't have.</exception>
+    private async Task DemoteUndiscoveredMastersAsync(
+        DataNodeReport[] roles, SentinelReport[] sentinels, CancellationToken cancellationToken)
+    {
+        var known = sentinels.SelectMany(report => report.Replicas.Append(report.Master)).OfType<SentinelInstance>();
+        var masters = roles.Where(node => node.Role?.Role == NodeRole.Master).Select(node => node.Endpoint).ToList();
+        if (masters.Except(known.Select(instance => instance.Endpoint)).ToList() is [_, ..] undiscovered
+            && SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster is { } monitored && masters.Contains(monitored)
+            && await _replication.ChooseMasterAsync(lastMaster: null, cancellationToken).ConfigureAwait(false) == monitored)
+        {
+            await _replication.FollowAsync(monitored, undiscovered, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>

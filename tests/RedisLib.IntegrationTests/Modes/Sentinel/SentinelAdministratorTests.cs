@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
 using RedisLib.Connections;
+using RedisLib.IntegrationTests.Migration;
 using RedisLib.Modes.Sentinel;
 using TestServers;
 
@@ -21,6 +22,26 @@ public sealed class SentinelAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, description.Health);
         Assert.Equal([servers.DataNodes[0].Endpoint], description.Masters);
         Assert.Equal(6, description.Nodes.Count);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_master_that_no_sentinel_has_discovered_becomes_a_replica_unless_it_has_its_own_data()
+    {
+        await using var servers = await SentinelServers.StartAsync();
+        var (whole, undiscovered) = (servers.Specification, servers.DataNodes[2]);
+        await using var partial = TopologyAdministrator.Create(whole with { DataNodes = [.. whole.DataNodes.Take(2)] });
+        await using var administrator = TopologyAdministrator.Create(whole);
+        await partial.FormAsync(CancellationToken.None);
+        await undiscovered.SendAsync("SET", "key", "value");
+
+        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        Assert.Contains("holds data", error.Message, StringComparison.Ordinal);
+        Assert.Equal("value", await undiscovered.SendAsync("GET", "key"));
+
+        await undiscovered.SendAsync("FLUSHALL");
+        await administrator.FormAsync(CancellationToken.None);
+        Assert.Equal(TopologyHealth.Healthy, (await administrator.DescribeAsync(CancellationToken.None)).Health);
     }
 
     [Fact]
