@@ -8,21 +8,19 @@ namespace RedisTopologies.Resilience.Connections;
 /// <remarks>During a failover, a write waits for the lost primary while a replica or the new primary answers other commands.</remarks>
 internal sealed class Primaries
 {
-    private volatile Snapshot? _last;
+    /// <summary>The timestamp at which each primary was first seen, or null if the client has never had one.</summary>
+    private volatile Dictionary<EndPoint, long>? _since;
 
     /// <summary>Records the client's connected primaries. If it has none, the last ones are kept, because writes wait for them.</summary>
     public void Observe(IServer[] servers)
     {
-        var endpoints = servers.Where(server => server is { IsConnected: true, IsReplica: false }).Select(one => one.EndPoint).ToHashSet();
-        if (endpoints.Count > 0 && _last?.Endpoints.SetEquals(endpoints) is not true)
-        {
-            _last = new(endpoints, Since: _last is null ? 0 : Stopwatch.GetTimestamp());
-        }
+        var now = Stopwatch.GetTimestamp();
+        var since = servers.Where(server => server is { IsConnected: true, IsReplica: false })
+            .ToDictionary(server => server.EndPoint, server => _since?.GetValueOrDefault(server.EndPoint, now) ?? 0);
+        _since = since.Count > 0 ? since : _since;
     }
 
-    /// <summary>Returns whether a command that started at the specified timestamp was sent to its key's current owner.</summary>
-    public bool WasSentTo(EndPoint owner, long startedAt) =>
-        _last is not { } last || (last.Endpoints.Contains(owner) && last.Since < startedAt);
-
-    private sealed record Snapshot(HashSet<EndPoint> Endpoints, long Since);
+    /// <summary>Returns whether a server has been a primary since before a timestamp, or the client has only ever had replicas.</summary>
+    public bool WasPrimaryAt(EndPoint server, long timestamp) =>
+        _since is not { } since || since.GetValueOrDefault(server, long.MaxValue) < timestamp;
 }

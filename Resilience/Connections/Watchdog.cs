@@ -80,7 +80,7 @@ internal sealed class Watchdog
 
     /// <summary>Returns whether the server that got a key's command has sent any data within the specified period.</summary>
     public bool IsReceiving(string key, long startedAt, TimeSpan period) => _multiplexer.TryGetTarget(out var multiplexer)
-        && GetOwner(multiplexer, key) is { } owner && _primaries.WasSentTo(owner, startedAt)
+        && GetOwner(multiplexer, key) is { } owner && _primaries.WasPrimaryAt(owner, startedAt)
         && Array.Find(GetServers(multiplexer), server => server.EndPoint.Equals(owner)) is { } found
         && Monitor(found).IsReceiving(found, period);
 
