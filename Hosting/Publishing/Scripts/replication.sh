@@ -137,7 +137,9 @@ close_and_check_role() { refuse_promotion && (read_status 127.0.0.1 && [ "$role:
 must_reconnect() {
   case $(query_self role | head -n 4 | xargs) in
     slave*' connecting') ;;
-    "slave $1 $port "* | master* | '') return 1 ;;
+    "slave $1 $port "*) return 1 ;;
+    slave*) ;;
+    *) return 1 ;;
   esac
 }
 

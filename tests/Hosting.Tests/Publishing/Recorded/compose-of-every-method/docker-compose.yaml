@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "7e0dd022"
+      redis-topologies.script: c50b6d11
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
