@@ -159,14 +159,14 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
     }
 
     /// <summary>
-    /// Counts the nodes that a resize adds as in sync, but not as current. They start as replicas, and can copy the master's data before
-    /// they're observed. If the AppHost were killed then, the next run would mistake that copy for a second master's data.
+    /// Counts the nodes that a resize is about to add as in sync, but not as current. They start as replicas, and can copy the master's
+    /// data before they're observed. If the AppHost were killed then, the next run would mistake that copy for a second master's data.
     /// </summary>
     private void IncludeJoiningNodes()
     {
         if (!plan.Resource.PersistsRoles && plan.Membership.Resize is { } resize)
         {
-            _state = _state with { InSync = _state.InSync.Union(resize.Joining).Except(_state.Diverged) };
+            _state = _state with { InSync = _state.InSync.Union(resize.Joining.Except(plan.Membership.Members)) };
         }
     }
 

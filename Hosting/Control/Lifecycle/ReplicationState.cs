@@ -17,8 +17,8 @@ internal sealed record ReplicationState
     public string? Master { get; init; }
 
     /// <summary>
-    /// Gets the nodes that have replicated the master's data and haven't accepted writes of their own since. Their data may be stale, but
-    /// it hasn't diverged.
+    /// Gets the nodes that have replicated the master's data or are being added to do so, and haven't accepted writes of their own since.
+    /// Their data may be stale, but it hasn't diverged.
     /// </summary>
     public ImmutableHashSet<string> InSync { get; init; } = [];
 

@@ -12,8 +12,8 @@ namespace RedisTopologies.Hosting.Planning.Files;
 /// <param name="Ports">The ports of each node. Nodes identify each other by address, so the ports are reused.</param>
 /// <param name="Master">The name of the last known master, or null for Cluster and Raft, whose nodes persist their own roles.</param>
 /// <param name="InSync">
-/// The nodes that have replicated the master's data and haven't accepted writes of their own since. A server that restarts from its
-/// append-only file loses its replication ID, so this list is the only way to distinguish replicated data from diverged data.
+/// The nodes that have replicated the master's data or are being added to do so, and haven't accepted writes of their own since. A server
+/// that restarts from its append-only file loses its replication ID, so only this list distinguishes replicated data from diverged data.
 /// </param>
 internal sealed record PersistedState(
     string Topology,

@@ -227,26 +227,35 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
         var roles = await nodes.ReadRolesAsync(cancellationToken).ConfigureAwait(false);
         await _hello.IntroduceAsync(sentinels, cancellationToken).ConfigureAwait(false);
-        await DemoteUndiscoveredMastersAsync(roles, sentinels, cancellationToken).ConfigureAwait(false);
         await (SentinelFailover.FindUnannouncedMaster(roles, sentinels) is { } master
             ? _hello.AnnounceAsync(master, sentinels, _ => true)
             : _steps.RestoreAsync(sentinels)).ConfigureAwait(false);
         var description = SentinelHealthEvaluator.Describe(roles, sentinels);
+        await DemoteUndiscoveredMastersAsync(description, sentinels, cancellationToken).ConfigureAwait(false);
         return description.Health != TopologyHealth.Healthy ? description.ProblemText
             : Array.Find(sentinels, report => report.Master!.IsMuted) is { } muted ? $"{muted.Endpoint} has not finished a failover"
             : null;
     }
 
-    /// <summary>Demotes the nodes that restarted as masters before a sentinel discovered them. No sentinel would ever do that.</summary>
-    /// <exception cref="RedisAdministrationException">One of them has data that the monitored master doesn't have.</exception>
+    /// <summary>Demotes the nodes that restarted as masters before they were discovered. Sentinels demote only known nodes.</summary>
+    /// <remarks>A node that has keys is left alone if the monitored master is empty, because that master may have lost its data.</remarks>
+    /// <exception cref="RedisAdministrationException">A node has writes of its own, or didn't respond.</exception>
     private async Task DemoteUndiscoveredMastersAsync(
-        DataNodeReport[] roles, SentinelReport[] sentinels, CancellationToken cancellationToken)
+        TopologyDescription description, SentinelReport[] sentinels, CancellationToken cancellationToken)
     {
         var known = sentinels.SelectMany(report => report.Replicas.Append(report.Master)).OfType<SentinelInstance>();
-        var masters = roles.Where(node => node.Role?.Role == NodeRole.Master).Select(node => node.Endpoint).ToList();
-        if (masters.Except(known.Select(instance => instance.Endpoint)).ToList() is [_, ..] undiscovered
-            && SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster is { } monitored && masters.Contains(monitored)
-            && await _replication.ChooseMasterAsync(lastMaster: null, cancellationToken).ConfigureAwait(false) == monitored)
+        var masters = description.Nodes.Where(node => node.Role == NodeRole.Master).Select(node => node.Endpoint).ToList();
+        var undiscovered = masters.Except(known.Select(instance => instance.Endpoint)).ToList();
+        if (undiscovered.Count == 0 || SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster is not { } monitored
+            || !masters.Contains(monitored))
+        {
+            return;
+        }
+
+        await _replication.RemoveDivergedNodesAsync(description, cancellationToken).ConfigureAwait(false);
+        var copies = await Task.WhenAll(undiscovered.Prepend(monitored)
+            .Select(node => DatasetVersion.ReadAsync(nodes, node, cancellationToken))).ConfigureAwait(false);
+        if (copies[0].HasKeys || !Array.Exists(copies, copy => copy.HasKeys))
         {
             await _replication.FollowAsync(monitored, undiscovered, cancellationToken).ConfigureAwait(false);
         }

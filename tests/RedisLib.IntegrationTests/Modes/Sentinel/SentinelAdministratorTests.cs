@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
@@ -33,6 +34,7 @@ public sealed class SentinelAdministratorTests
         await using var partial = TopologyAdministrator.Create(whole with { DataNodes = [.. whole.DataNodes.Take(2)] });
         await using var administrator = TopologyAdministrator.Create(whole);
         await partial.FormAsync(CancellationToken.None);
+        await servers.DataNodes[0].SendAsync("SET", "other", "value");
         await undiscovered.SendAsync("SET", "key", "value");
 
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
@@ -42,6 +44,31 @@ public sealed class SentinelAdministratorTests
         await undiscovered.SendAsync("FLUSHALL");
         await administrator.FormAsync(CancellationToken.None);
         Assert.Equal(TopologyHealth.Healthy, (await administrator.DescribeAsync(CancellationToken.None)).Health);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_restarted_copy_that_no_sentinel_has_discovered_is_kept_until_the_master_has_data()
+    {
+        await using var servers = await SentinelServers.StartAsync();
+        var (whole, undiscovered) = (servers.Specification, servers.DataNodes[2]);
+        await using var partial = TopologyAdministrator.Create(whole with { DataNodes = [.. whole.DataNodes.Take(2)] });
+        await using var administrator = TopologyAdministrator.Create(whole with { LastInSync = [undiscovered.Endpoint] });
+        await partial.FormAsync(CancellationToken.None);
+        await undiscovered.SendAsync("SET", "key", "value");
+        await undiscovered.SendAsync("SAVE");
+        await undiscovered.KillAsync();
+        await undiscovered.RestartAsync();
+
+        // Each poll sends COMMAND INFO to check the node for writes, so wait for ten of those.
+        var forming = administrator.FormAsync(CancellationToken.None);
+        await Eventually.Is(async () => forming.IsCompleted || Regex.IsMatch(
+            await undiscovered.SendAsync("INFO", "commandstats"), @"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5)));
+        Assert.Equal("value", await undiscovered.SendAsync("GET", "key"));
+
+        await servers.DataNodes[0].SendAsync("SET", "key", "newer");
+        await forming;
+        Assert.Equal("newer", await undiscovered.SendAsync("GET", "key"));
     }
 
     [Fact]
