@@ -23,6 +23,9 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     private readonly SentinelSteps _steps = new(specification, nodes);
     private readonly SentinelHello _hello = new(specification, nodes);
 
+    /// <summary>The master's replication ID when this administrator synchronized the replicas. A restart changes the ID.</summary>
+    private volatile string? _syncedReplicationId;
+
     public async Task FormAsync(CancellationToken cancellationToken)
     {
         await nodes.WaitUntilReadyAsync(nodes.DataNodes.Concat(nodes.Sentinels), cancellationToken).ConfigureAwait(false);
@@ -32,6 +35,8 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             master = await _replication.ChooseMasterAsync(lastMaster: null, cancellationToken).ConfigureAwait(false);
             await _replication.FollowAsync(master.Value, cancellationToken).ConfigureAwait(false);
             await _replication.WaitUntilSyncedAsync(master.Value, AdministeredNodes.StepTimeout, cancellationToken).ConfigureAwait(false);
+            var version = await DatasetVersion.TryReadAsync(nodes, master.Value, cancellationToken).ConfigureAwait(false);
+            _syncedReplicationId = version is { HasKeys: true } ? version.ReplicationId : null;
         }
 
         await Task.WhenAll(nodes.Sentinels.Select(sentinel => _steps.MonitorAsync(sentinel, master.Value, cancellationToken)))
@@ -231,17 +236,20 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             ? _hello.AnnounceAsync(master, sentinels, _ => true)
             : _steps.RestoreAsync(sentinels)).ConfigureAwait(false);
         var description = SentinelHealthEvaluator.Describe(roles, sentinels);
-        await DemoteUndiscoveredMastersAsync(description, sentinels, cancellationToken).ConfigureAwait(false);
+        await DemoteUndiscoveredMastersAsync(description, roles, sentinels, cancellationToken).ConfigureAwait(false);
         return description.Health != TopologyHealth.Healthy ? description.ProblemText
             : Array.Find(sentinels, report => report.Master!.IsMuted) is { } muted ? $"{muted.Endpoint} has not finished a failover"
             : null;
     }
 
-    /// <summary>Demotes the nodes that restarted as masters before they were discovered. Sentinels demote only known nodes.</summary>
-    /// <remarks>A node that has keys is left alone if the monitored master is empty, because that master may have lost its data.</remarks>
+    /// <summary>Demotes masters that no sentinel has discovered, such as a replica that restarted during formation.</summary>
+    /// <remarks>
+    /// Sentinels reconfigure only the nodes that they have discovered. A node that has keys is demoted only if the monitored master hasn't
+    /// restarted since the replicas were synchronized. Otherwise, that node might have the only complete copy of the data.
+    /// </remarks>
     /// <exception cref="RedisAdministrationException">A node has writes of its own, or didn't respond.</exception>
     private async Task DemoteUndiscoveredMastersAsync(
-        TopologyDescription description, SentinelReport[] sentinels, CancellationToken cancellationToken)
+        TopologyDescription description, DataNodeReport[] roles, SentinelReport[] sentinels, CancellationToken cancellationToken)
     {
         var known = sentinels.SelectMany(report => report.Replicas.Append(report.Master)).OfType<SentinelInstance>();
         var masters = description.Nodes.Where(node => node.Role == NodeRole.Master).Select(node => node.Endpoint).ToList();
@@ -253,9 +261,11 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         }
 
         await _replication.RemoveDivergedNodesAsync(description, cancellationToken).ConfigureAwait(false);
+        var reports = Array.FindAll(roles, node => undiscovered.Contains(node.Endpoint));
+        await _replication.ThrowIfDataLossAsync(monitored, reports, cancellationToken).ConfigureAwait(false);
         var copies = await Task.WhenAll(undiscovered.Prepend(monitored)
             .Select(node => DatasetVersion.ReadAsync(nodes, node, cancellationToken))).ConfigureAwait(false);
-        if (copies[0].HasKeys || !Array.Exists(copies, copy => copy.HasKeys))
+        if (copies[0].ReplicationId == _syncedReplicationId || !copies.Skip(1).Any(copy => copy.HasKeys))
         {
             await _replication.FollowAsync(monitored, undiscovered, cancellationToken).ConfigureAwait(false);
         }

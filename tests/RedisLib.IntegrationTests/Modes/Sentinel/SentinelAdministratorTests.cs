@@ -48,27 +48,28 @@ public sealed class SentinelAdministratorTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_restarted_copy_that_no_sentinel_has_discovered_is_kept_until_the_master_has_data()
+    public async Task A_restarted_copy_that_no_sentinel_has_discovered_is_kept_if_the_master_may_have_restarted()
     {
         await using var servers = await SentinelServers.StartAsync();
         var (whole, undiscovered) = (servers.Specification, servers.DataNodes[2]);
         await using var partial = TopologyAdministrator.Create(whole with { DataNodes = [.. whole.DataNodes.Take(2)] });
         await using var administrator = TopologyAdministrator.Create(whole with { LastInSync = [undiscovered.Endpoint] });
         await partial.FormAsync(CancellationToken.None);
+        await servers.DataNodes[0].SendAsync("SET", "other", "value");
         await undiscovered.SendAsync("SET", "key", "value");
         await undiscovered.SendAsync("SAVE");
         await undiscovered.KillAsync();
         await undiscovered.RestartAsync();
 
-        // Each poll sends COMMAND INFO to check the node for writes, so wait for ten of those.
+        // The administrator sends COMMAND INFO whenever it examines the node. Ten calls show that it has done so several times.
         var forming = administrator.FormAsync(CancellationToken.None);
         await Eventually.Is(async () => forming.IsCompleted || Regex.IsMatch(
             await undiscovered.SendAsync("INFO", "commandstats"), @"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5)));
         Assert.Equal("value", await undiscovered.SendAsync("GET", "key"));
 
-        await servers.DataNodes[0].SendAsync("SET", "key", "newer");
+        await undiscovered.SendAsync("REPLICAOF", servers.DataNodes[0].Endpoint.Host, servers.DataNodes[0].Endpoint.Port);
         await forming;
-        Assert.Equal("newer", await undiscovered.SendAsync("GET", "key"));
+        Assert.Equal("value", await undiscovered.SendAsync("GET", "other"));
     }
 
     [Fact]
