@@ -39,7 +39,7 @@ internal sealed class CacheConnection(Func<IDatabase?> getDatabase, string? keyP
     /// <summary>Returns whether the server that owns a Redis key is bypassed. The key must include the cache's prefix.</summary>
     public bool IsRedisKeyBypassed(string key) => FindClient()?.Watchdog is { HasBypass: true } watchdog && watchdog.IsBypassed(key);
 
-    /// <summary>Returns whether the server that got a key's command is still replying. If so, its reply is only queued.</summary>
+    /// <summary>Returns whether a slow command's server is still sending replies, which means that it's busy but available.</summary>
     public bool IsReceiving(string key, long startedAt, TimeSpan period) =>
         FindClient()?.Watchdog?.IsReceiving(keyPrefix + key, startedAt, period) is true;
 

@@ -7,7 +7,7 @@ namespace RedisTopologies.Resilience.Caches;
 /// <summary>Times out the operations of one cache. A single loop checks all of them, because a timer for each call is costly.</summary>
 /// <remarks>Time is counted in iterations, so that a paused or starved process doesn't blame Redis for its own delay.</remarks>
 /// <param name="timeout">How long an operation can take.</param>
-/// <param name="isReceiving">Takes an operation's key and start time, and returns whether replies from its server extend the wait.</param>
+/// <param name="isReceiving">Returns whether to keep waiting for an operation, given its key and start timestamp.</param>
 internal sealed class Timeouts(TimeSpan timeout, Func<string, long, bool> isReceiving)
 {
     /// <summary>The longest interval between checks, which limits how late a timeout or a cancellation is noticed.</summary>

@@ -4,14 +4,17 @@ using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Connections;
 
-/// <summary>Tracks the servers to which the client sends its writes.</summary>
-/// <remarks>During a failover, a write waits for the lost primary while a replica or the new primary answers other commands.</remarks>
+/// <summary>Tracks which servers are primaries, and since when.</summary>
+/// <remarks>
+/// During a failover, the client keeps a write queued for the failed primary. Replies from a replica or from the new primary don't show
+/// that this write is making progress, so they must not extend its timeout.
+/// </remarks>
 internal sealed class Primaries
 {
-    /// <summary>The timestamp at which each primary was first seen, or null if the client has never had one.</summary>
+    /// <summary>Maps each primary to the timestamp when it was first seen. It's null until the client connects to a primary.</summary>
     private volatile Dictionary<EndPoint, long>? _since;
 
-    /// <summary>Records the client's connected primaries. If it has none, the last ones are kept, because writes wait for them.</summary>
+    /// <summary>Records the connected primaries. If none is connected, the previous list is kept.</summary>
     public void Observe(IServer[] servers)
     {
         var now = Stopwatch.GetTimestamp();
@@ -20,7 +23,7 @@ internal sealed class Primaries
         _since = since.Count > 0 ? since : _since;
     }
 
-    /// <summary>Returns whether a server has been a primary since before a timestamp, or the client has only ever had replicas.</summary>
+    /// <summary>Returns whether a server has been a primary since the timestamp. Always true if no primary has been seen.</summary>
     public bool WasPrimaryAt(EndPoint server, long timestamp) =>
         _since is not { } since || since.GetValueOrDefault(server, long.MaxValue) < timestamp;
 }

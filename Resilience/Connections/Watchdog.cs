@@ -78,7 +78,7 @@ internal sealed class Watchdog
     public bool IsBypassed(string key) =>
         _multiplexer.TryGetTarget(out var multiplexer) && GetOwner(multiplexer, key) is { } owner && Monitor(owner).Bypass.IsActive;
 
-    /// <summary>Returns whether the server that got a key's command has sent any data within the specified period.</summary>
+    /// <summary>Returns whether a key's server was a primary when the command started, and has sent data within the period.</summary>
     public bool IsReceiving(string key, long startedAt, TimeSpan period) => _multiplexer.TryGetTarget(out var multiplexer)
         && GetOwner(multiplexer, key) is { } owner && _primaries.WasPrimaryAt(owner, startedAt)
         && Array.Find(GetServers(multiplexer), server => server.EndPoint.Equals(owner)) is { } found

@@ -69,7 +69,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     public Task FollowAsync(RedisEndpoint master, CancellationToken cancellationToken) =>
         FollowAsync(master, nodes.DataNodes, cancellationToken);
 
-    /// <summary>Gives only the selected nodes their role as the master or its replica.</summary>
+    /// <summary>Makes the selected nodes replicas of the master. The master is promoted only if it's also selected.</summary>
     /// <exception cref="RedisAdministrationException">A node would lose data. In that case, no node is modified.</exception>
     public async Task FollowAsync(RedisEndpoint master, IReadOnlyList<RedisEndpoint> selected, CancellationToken cancellationToken)
     {

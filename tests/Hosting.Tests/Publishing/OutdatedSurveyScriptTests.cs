@@ -42,7 +42,7 @@ public sealed class OutdatedSurveyScriptTests
         Assert.All(results, result => Assert.Contains(result, allowed));
     }
 
-    /// <summary>With TLS, a restarted replica already names its last master, but with a port on which nothing listens.</summary>
+    /// <summary>With TLS, a replica starts with its last master's host name and an unused port. The script must fix the port.</summary>
     [Fact]
     public async Task A_replica_that_waits_on_the_idle_port_connects_to_its_master()
     {

@@ -26,7 +26,7 @@ public sealed class ProgressTests
         Assert.All(values, value => Assert.Equal(bytes, value?.Length));
     }
 
-    /// <summary>The client keeps the fill for the lost primary until its own timeout, while the other server answers every probe.</summary>
+    /// <summary>The write stays queued for the failed primary. Replies from the other server must not extend its timeout.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
