@@ -210,15 +210,19 @@ internal static class ClusterPlan
     }
 
     /// <summary>
-    /// Returns the steps that give each new master a distinct configuration epoch, which avoids epoch collisions. Redis accepts
+    /// Returns the steps that give each new master, and every node of a new cluster, a distinct configuration epoch. Redis accepts
     /// SET-CONFIG-EPOCH only on a node that doesn't know any other nodes.
     /// </summary>
+    /// <remarks>
+    /// Nodes that resolve collisions concurrently can leave a replica with the same epoch as its master. If that's the highest epoch, a
+    /// takeover doesn't increment it, and the old master can reclaim its slots.
+    /// </remarks>
     private static IEnumerable<ClusterStep> GetEpochSteps(
         TopologySpecification specification, IReadOnlyList<ClusterNodeReport> reports) => reports
-        .Take(specification.Masters)
+        .Take(reports.All(report => report.Nodes.Count == 1) ? reports.Count : specification.Masters)
         .Select((report, index) => (report, Epoch: index + 1))
-        .Where(master => master.report.Nodes.Count == 1 && master.report.Myself!.ConfigEpoch == 0)
-        .Select(master => ClusterStep.Create(master.report.Endpoint, "SET-CONFIG-EPOCH", $"{master.Epoch}"));
+        .Where(node => node.report.Nodes.Count == 1 && node.report.Myself!.ConfigEpoch == 0)
+        .Select(node => ClusterStep.Create(node.report.Endpoint, "SET-CONFIG-EPOCH", $"{node.Epoch}"));
 
     /// <summary>
     /// Returns a CLUSTER MEET step for each pair of nodes that don't know each other yet. Introducing every pair directly is faster than

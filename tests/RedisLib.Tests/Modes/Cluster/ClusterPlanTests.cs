@@ -25,6 +25,7 @@ public sealed class ClusterPlanTests
                 "h:2: CLUSTER ADDSLOTSRANGE 8192 16383",
                 "h:1: CLUSTER SET-CONFIG-EPOCH 1",
                 "h:2: CLUSTER SET-CONFIG-EPOCH 2",
+                "h:3: CLUSTER SET-CONFIG-EPOCH 3",
                 "h:1: CLUSTER MEET h 2",
                 "h:1: CLUSTER MEET h 3",
                 "h:2: CLUSTER MEET h 3",
