@@ -17,7 +17,10 @@ public sealed class ProgressTests
         using var link = new Link(redis.Endpoint);
         using var app = await CacheApp.StartAsync(
             $"{link.Address},syncTimeout=60000", options => options.CacheTimeout = TimeSpan.FromSeconds(1.5));
-        await app.Cache.SetAsync(CacheApp.Key, new byte[bytes]);
+        await app.FillAsync(Api.Async, "small");
+
+        // Enlarge the value on the server. StackExchange.Redis 2 can drop its connection if another command races with a large write.
+        await redis.RunAsync($"EVAL \"redis.call('HSET', KEYS[1], 'data', string.rep('x', {bytes}))\" 1 {CacheApp.Key}");
 
         // The transfer takes four seconds.
         link.BytesPerSecond = 2_000_000;
