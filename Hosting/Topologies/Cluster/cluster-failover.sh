@@ -209,17 +209,29 @@ replace_owner() {
     [ ! -e $promotion_request ] || answer_promotion "$node is still synchronizing with $owner, which is running as the master."
     stop_waiting
   elif [ -e $promotion_request ]; then
-    force_failover 127.0.0.1 takeover
+    force_failover 127.0.0.1 "$(promotion_mode)"
   elif [ -n "$missing" ] && ! prefers_availability; then
     wait_for_nodes "$missing" "$(copies_where "name != \"$owner\"" | head -n 1)"
   elif [ "$chosen" != "$node" ] || is_writing_first_aof || [ -n "$(copies_where 'state == "starting"')" ]; then
     wait_because "waiting for $chosen, which has the latest writes, to serve the shard"
-  elif [ "$(date +%s)" -ge "${next_election:-0}" ] && [ -n "$(nodes_where "id == \"$owner_id\" && has_slots")" ]; then
+  elif [ "$(date +%s)" -ge "${next_election:-0}" ] && owner_has_slots; then
     log "taking over from $owner, which is unreachable or doesn't have the latest writes"
     force_failover 127.0.0.1 force
     next_election=$(($(date +%s) + manual_failover_seconds))
   fi
 }
+
+# TAKEOVER needs no votes, but it keeps the replica's epoch if that's already the highest. A master with the same epoch could then reclaim
+# its slots. So if the master has the highest epoch, FORCE goes first. It starts an election, which raises that epoch even without a vote.
+promotion_mode() {
+  epochs=$(query_self cluster info)
+  if [ "$(echo "$epochs" | field cluster_my_epoch)" = "$(echo "$epochs" | field cluster_current_epoch)" ] && owner_has_slots; then
+    echo force
+  else
+    echo takeover
+  fi
+}
+owner_has_slots() { [ -n "$(nodes_where "id == \"$owner_id\" && has_slots")" ]; }
 
 # force_failover REPLICA MODE: runs CLUSTER FAILOVER with FORCE or TAKEOVER. That replaces whichever master the replica has at that moment,
 # and an election or a resize can give it another one. The Lua script checks the master and starts the failover atomically. If the server

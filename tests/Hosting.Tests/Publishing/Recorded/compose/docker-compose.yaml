@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c460ca8e
+      redis-topologies.script: "205e7915"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
