@@ -27,10 +27,11 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
     private volatile string? _successor;
     private bool _isPromoting;
 
-    /// <summary>
-    /// Gets or sets the primary that persistent nodes reported when this run started. It can be more recent than the saved state.
-    /// </summary>
-    public string? MasterAtStart { get; set; }
+    /// <summary>The master that the nodes or their files named when this run started. It can be more recent than the saved state.</summary>
+    private string? _masterAtStart;
+
+    /// <summary>Gets the nodes that had no writes of their own when this run started, so that formation can replace their data.</summary>
+    public IReadOnlyList<string> InSyncAtStart { get; private set; } = plan.SavedState?.InSync ?? [];
 
     /// <summary>
     /// Gets the name of the last known master, or null if the nodes persist their own roles. If no master has been observed yet, this is
@@ -45,7 +46,7 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
                 return null;
             }
 
-            var known = _successor ?? _state.Master ?? MasterAtStart ?? plan.SavedState?.Master;
+            var known = _successor ?? _state.Master ?? _masterAtStart ?? plan.SavedState?.Master;
             return plan.Members.Any(node => node.Name == known) ? known : plan.Members[0].Name;
         }
     }
@@ -95,6 +96,24 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
         }
 
         return plan.Membership.IsRetired ? NodeStatus.AsRetired(description) : description;
+    }
+
+    /// <summary>Records the master that the nodes or their files named when this run started.</summary>
+    /// <remarks>
+    /// If the saved state considers that node stale, either of them could be outdated. The node then counts as having its own writes, so
+    /// formation waits for the user instead of discarding them.
+    /// </remarks>
+    public void RecordMasterAtStart(string? master)
+    {
+        lock (_gate)
+        {
+            _masterAtStart = master;
+            if (master is not null && !_state.Current.IsEmpty && !_state.Current.Contains(master))
+            {
+                _state = _state with { InSync = _state.InSync.Remove(master) };
+                InSyncAtStart = [.. _state.InSync];
+            }
+        }
     }
 
     /// <summary>Marks a stopped replica as stale, because it doesn't receive later writes. A stopped master stays current.</summary>

@@ -17,7 +17,7 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
         {
             Mode = plan.Resource.Mode,
             DataNodes = GetDataNodes(),
-            LastInSync = GetEndpoints(plan.SavedState?.InSync ?? []),
+            LastInSync = GetEndpoints(masterTracker.InSyncAtStart),
             LastCurrent = plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
             SavePromotionIntent = plan.Directory.IsPersistent ? SaveIntent : null,
             Sentinels = [.. plan.Sentinels.Select(ToTopologyNode)],

@@ -176,8 +176,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
             var running = _plan.IsPersistent
                 ? await UnattendedFailover.QueryAsync(_specifications, cancellationToken).ConfigureAwait(false)
                 : null;
-            _masterTracker.MasterAtStart =
-                running is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : UnattendedFailover.ReadSentinelFiles(_plan);
+            _masterTracker.RecordMasterAtStart(
+                running is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : UnattendedFailover.ReadSentinelFiles(_plan));
         }
 
         var (eventing, services) = (initialized.Eventing, initialized.Services);

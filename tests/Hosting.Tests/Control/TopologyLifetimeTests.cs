@@ -95,6 +95,32 @@ public sealed class TopologyLifetimeTests : IDisposable
         await second.WaitForRoleAsync("cache-1", "replica");
     }
 
+    [Fact]
+    public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_considers_it_stale()
+    {
+        await using (var first = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache", replicas: 1)))
+        {
+            await first.RunAsync("cache-1", "SET", Key, "old");
+            await WaitUntilPersistedAsync(first);
+            await first.ExecuteAsync("cache-1", CommandNames.Kill);
+            await first.WaitForRoleAsync("cache-2", "master");
+            await Eventually.Is(async () =>
+                (await first.RunAsync("cache-sentinel-1", "SENTINEL", "MASTER", "mymaster")).AsMap()["config-epoch"].AsString() != "0");
+            await first.RunAsync("cache-2", "SET", Key, "new");
+        }
+
+        // This is the state of an AppHost that was killed while cache-2 was disconnected.
+        var path = Path.Combine(_path, "topology.json");
+        var state = PersistedState.Parse(await File.ReadAllTextAsync(path)) with { Master = "cache-1", Current = ["cache-1"] };
+        await File.WriteAllTextAsync(path, state.ToJson());
+
+        await using var second = await TestApplication.BeginAsync(builder =>
+            MakePersistent(builder, builder.AddRedisSentinel("cache", replicas: 1)));
+        await second.WaitForPropertyAsync(
+            "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
+        Assert.Equal("new", (await second.RunAsync("cache-2", "GET", Key)).AsString());
+    }
+
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
