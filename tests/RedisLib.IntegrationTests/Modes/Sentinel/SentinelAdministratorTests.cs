@@ -46,30 +46,41 @@ public sealed class SentinelAdministratorTests
         Assert.Equal(TopologyHealth.Healthy, (await administrator.DescribeAsync(CancellationToken.None)).Health);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Duration", "Long")]
-    public async Task A_restarted_copy_that_no_sentinel_has_discovered_is_kept_if_the_master_may_have_restarted()
+    public async Task A_restarted_copy_that_no_sentinel_knows_is_replaced_only_if_the_master_has_the_same_history(bool hasNewHistory)
     {
-        await using var servers = await SentinelServers.StartAsync();
-        var (whole, undiscovered) = (servers.Specification, servers.DataNodes[2]);
-        await using var partial = TopologyAdministrator.Create(whole with { DataNodes = [.. whole.DataNodes.Take(2)] });
-        await using var administrator = TopologyAdministrator.Create(whole with { LastInSync = [undiscovered.Endpoint] });
-        await partial.FormAsync(CancellationToken.None);
-        await servers.DataNodes[0].SendAsync("SET", "other", "value");
-        await undiscovered.SendAsync("SET", "key", "value");
+        await using var servers = await SentinelServers.StartAsync(configLines: "enable-debug-command local");
+        var (master, undiscovered) = (servers.DataNodes[0], servers.DataNodes[2]);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
+        await master.SendAsync("SET", "key", "old");
+        await administrator.FormAsync(CancellationToken.None);
+        await undiscovered.SendAsync("REPLICAOF", "NO", "ONE");
+        await undiscovered.SendAsync("CONFIG", "REWRITE");
         await undiscovered.SendAsync("SAVE");
         await undiscovered.KillAsync();
+        await Eventually.Is(async () => (await master.SendAsync("INFO", "replication")).Contains("slaves:1", StringComparison.Ordinal));
+        await Task.WhenAll(servers.Sentinels.Select(sentinel => sentinel.SendAsync("SENTINEL", "RESET", "*")));
         await undiscovered.RestartAsync();
+        await master.SendAsync("SET", "key", "new");
+        if (hasNewHistory)
+        {
+            // A restart has the same effect, but could cause a failover.
+            await master.SendAsync("DEBUG", "CHANGE-REPL-ID");
+        }
 
         // The administrator sends COMMAND INFO whenever it examines the node. Ten calls show that it has done so several times.
-        var forming = administrator.FormAsync(CancellationToken.None);
-        await Eventually.Is(async () => forming.IsCompleted || Regex.IsMatch(
-            await undiscovered.SendAsync("INFO", "commandstats"), @"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5)));
-        Assert.Equal("value", await undiscovered.SendAsync("GET", "key"));
+        using var cancellation = new CancellationTokenSource();
+        var forming = administrator.FormAsync(cancellation.Token);
+        var examined = new Regex(@"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5));
+        await Eventually.Is(async () =>
+            forming.IsCompleted || (hasNewHistory && examined.IsMatch(await undiscovered.SendAsync("INFO", "commandstats"))));
+        await cancellation.CancelAsync();
 
-        await undiscovered.SendAsync("REPLICAOF", servers.DataNodes[0].Endpoint.Host, servers.DataNodes[0].Endpoint.Port);
-        await forming;
-        Assert.Equal("value", await undiscovered.SendAsync("GET", "other"));
+        await (hasNewHistory ? Assert.ThrowsAnyAsync<OperationCanceledException>(() => forming) : forming);
+        Assert.Equal(hasNewHistory ? "old" : "new", await undiscovered.SendAsync("GET", "key"));
     }
 
     [Fact]
