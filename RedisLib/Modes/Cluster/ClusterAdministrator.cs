@@ -116,7 +116,10 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         }
 
         // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.
-        var mode = report!.IsMajority(reports.Count(one => one.SlotCount > 0)) ? "FORCE" : "TAKEOVER";
+        var hasMajority = report!.IsMajority(reports.Count(one => one.SlotCount > 0));
+        string ChooseMode(ClusterNodeReport[] seen) => !hasMajority && ClusterFailover.CanTakeOver(seen, replica) ? "TAKEOVER" : "FORCE";
+
+        var mode = ChooseMode(reports);
         await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, cancellationToken).ConfigureAwait(false);
         var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
         ClusterNodeReport? owner = null;
@@ -125,8 +128,9 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
             {
                 var seen = await ReadAsync(token).ConfigureAwait(false);
                 owner = Array.Find(seen, one => one.Myself is { } myself && ClusterPlan.Owns(myself, slots.First));
-                if (owner is null && attempt.HasPassed)
+                if (owner is null && (attempt.HasPassed || mode != ChooseMode(seen)))
                 {
+                    mode = ChooseMode(seen);
                     await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     attempt = new Deadline(TimeProvider.System, AttemptTimeout);

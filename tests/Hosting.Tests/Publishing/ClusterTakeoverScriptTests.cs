@@ -6,7 +6,7 @@ using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
-/// <summary>Tests how a published cluster replica forces a failover.</summary>
+/// <summary>Tests how a published cluster replica forces a failover, and that a local promotion has the same result.</summary>
 public sealed class ClusterTakeoverScriptTests
 {
     private const string Reassign = "query_self cluster replicate \"$other_id\" >/dev/null";
@@ -39,8 +39,10 @@ public sealed class ClusterTakeoverScriptTests
         Assert.Equal(isForced, statistics.Contains("cmdstat_cluster|failover:calls=1,", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task A_promoted_replica_gets_a_higher_epoch_than_a_master_that_had_the_same_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_promoted_replica_gets_a_higher_epoch_than_a_master_that_had_the_same_one(bool isPublished)
     {
         await using var servers = await ClusterServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification);
@@ -54,9 +56,16 @@ public sealed class ClusterTakeoverScriptTests
         // Without a majority of the masters, the replica can't win an election.
         await otherMaster.KillAsync();
         await master.KillAsync();
-        await RunOnReplicaAsync(replica.Endpoint, RequestPromotion, """
-            until [ "$(query_self role | head -n 1)" = master ]; do replace_owner; done
-            """);
+        if (isPublished)
+        {
+            await RunOnReplicaAsync(replica.Endpoint, RequestPromotion, """
+                until [ "$(query_self role | head -n 1)" = master ]; do replace_owner; done
+                """);
+        }
+        else
+        {
+            await ((IRecoveryAdministrator)administrator).PromoteAsync(replica.Endpoint, CancellationToken.None);
+        }
 
         Assert.InRange(await ReadEpochAsync(replica, "my"), sharedEpoch + 1, long.MaxValue);
 
