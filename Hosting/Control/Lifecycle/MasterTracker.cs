@@ -100,8 +100,8 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
 
     /// <summary>Records the master that the nodes or their files named when this run started.</summary>
     /// <remarks>
-    /// If the saved state considers that node stale, either of them could be outdated. The node then counts as having its own writes, so
-    /// formation waits for the user instead of discarding them.
+    /// If the saved state considers that node stale, either the saved state or the nodes could be outdated. The node then counts as having
+    /// its own writes, so formation waits for the user instead of discarding them.
     /// </remarks>
     public void RecordMasterAtStart(string? master)
     {

@@ -49,19 +49,21 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
 
         var copies = new KeyCounts(
             await Task.WhenAll(masters.Select(master => ReadKeysAsync(master.Endpoint, cancellationToken))).ConfigureAwait(false));
-        var holders = string.Join(" and ", copies.NodesWithKeys);
-        if (copies.NodesWithKeys.Count > 1 && !copies.NodesWithKeys.All(_syncedNodes.Contains))
+        var first = nodes.DataNodes[0];
+        var hasLoadedWrites = _current is not null && masters.Exists(master => master.Endpoint == first)
+            && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false);
+
+        // The last master's writes count even if it has no keys, because they may have been deletions.
+        var holders = hasLoadedWrites ? [.. copies.NodesWithKeys.Union([first])] : copies.NodesWithKeys;
+        if (holders.Count > 1 && !holders.All(_syncedNodes.Contains))
         {
             throw new RedisAdministrationException(
-                $"{holders} are masters with separate data, so replicating from one of them would erase the others. {RecoveryHint}");
+                $"{string.Join(" and ", holders)} are masters with separate data, so replicating from one of them would erase the others. "
+                + RecoveryHint);
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
-        var first = nodes.DataNodes[0];
-        return _current?.Contains(first) == true && masters.Exists(master => master.Endpoint == first)
-            && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false)
-            ? first
-            : copies.ChooseMaster(lastMaster: first, _current);
+        return hasLoadedWrites && _current?.Contains(first) == true ? first : copies.ChooseMaster(lastMaster: first, _current);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>

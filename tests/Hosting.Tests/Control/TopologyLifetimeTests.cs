@@ -95,8 +95,10 @@ public sealed class TopologyLifetimeTests : IDisposable
         await second.WaitForRoleAsync("cache-1", "replica");
     }
 
-    [Fact]
-    public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_considers_it_stale()
+    [Theory]
+    [InlineData("new")]
+    [InlineData(null)]
+    public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_considers_it_stale(string? value)
     {
         await using (var first = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache", replicas: 1)))
         {
@@ -106,7 +108,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             await first.WaitForRoleAsync("cache-2", "master");
             await Eventually.Is(async () =>
                 (await first.RunAsync("cache-sentinel-1", "SENTINEL", "MASTER", "mymaster")).AsMap()["config-epoch"].AsString() != "0");
-            await first.RunAsync("cache-2", "SET", Key, "new");
+            await (value is null ? first.RunAsync("cache-2", "DEL", Key) : first.RunAsync("cache-2", "SET", Key, value));
         }
 
         // This is the state of an AppHost that was killed while cache-2 was disconnected.
@@ -117,8 +119,9 @@ public sealed class TopologyLifetimeTests : IDisposable
         await using var second = await TestApplication.BeginAsync(builder =>
             MakePersistent(builder, builder.AddRedisSentinel("cache", replicas: 1)));
         await second.WaitForPropertyAsync(
-            "cache", NodeStatus.TopologyProperty, value => value?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
-        Assert.Equal("new", (await second.RunAsync("cache-2", "GET", Key)).AsString());
+            "cache", NodeStatus.TopologyProperty, status => status?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
+        var stored = await second.RunAsync("cache-2", "GET", Key);
+        Assert.Equal(value, stored.IsNull ? null : stored.AsString());
     }
 
     [Theory]
