@@ -71,13 +71,15 @@ public sealed class SentinelAdministratorTests
             await master.SendAsync("DEBUG", "CHANGE-REPL-ID");
         }
 
-        // The administrator sends COMMAND INFO whenever it examines the node. Ten calls show that it has done so several times.
         using var cancellation = new CancellationTokenSource();
         var forming = administrator.FormAsync(cancellation.Token);
-        var examined = new Regex(@"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5));
-        await Eventually.Is(async () =>
-            forming.IsCompleted || (hasNewHistory && examined.IsMatch(await undiscovered.SendAsync("INFO", "commandstats"))));
-        await cancellation.CancelAsync();
+        if (hasNewHistory)
+        {
+            // The administrator sends COMMAND INFO whenever it examines the node. Ten calls show that it has done so several times.
+            var examined = new Regex(@"command\|info:calls=\d\d", RegexOptions.None, TimeSpan.FromSeconds(5));
+            await Eventually.Is(async () => forming.IsCompleted || examined.IsMatch(await undiscovered.SendAsync("INFO", "commandstats")));
+            await cancellation.CancelAsync();
+        }
 
         await (hasNewHistory ? Assert.ThrowsAnyAsync<OperationCanceledException>(() => forming) : forming);
         Assert.Equal(hasNewHistory ? "old" : "new", await undiscovered.SendAsync("GET", "key"));
