@@ -33,6 +33,9 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
     /// <summary>Gets the nodes that had no writes of their own when this run started, so that formation can replace their data.</summary>
     public IReadOnlyList<string> InSyncAtStart { get; private set; } = plan.SavedState?.InSync ?? [];
 
+    /// <summary>Gets the nodes that had the latest writes when this run started, or an empty list if that's unknown.</summary>
+    public IReadOnlyList<string> CurrentAtStart { get; private set; } = plan.SavedState?.Current ?? [];
+
     /// <summary>
     /// Gets the name of the last known master, or null if the nodes persist their own roles. If no master has been observed yet, this is
     /// the master from the previous run, or the first node.
@@ -100,18 +103,21 @@ internal sealed class MasterTracker(TopologyPlan plan, ILogger logger, TimeProvi
 
     /// <summary>Records the master that the nodes or their files named when this run started.</summary>
     /// <remarks>
-    /// If the saved state considers that node stale, either the saved state or the nodes could be outdated. The node then counts as having
-    /// its own writes, so formation waits for the user instead of discarding them.
+    /// After a failover that the saved state missed, only the new master is known to have the latest writes. If the saved state considers
+    /// that node stale, either the saved state or the nodes could be outdated. The node then counts as having its own writes, so formation
+    /// waits for the user instead of discarding them.
     /// </remarks>
     public void RecordMasterAtStart(string? master)
     {
         lock (_gate)
         {
             _masterAtStart = master;
-            if (master is not null && !_state.Current.IsEmpty && !_state.Current.Contains(master))
+            if (master is not null && master != plan.SavedState?.Master && !_state.Current.IsEmpty)
             {
-                _state = _state with { InSync = _state.InSync.Remove(master) };
-                InSyncAtStart = [.. _state.InSync];
+                _state = _state.Current.Contains(master)
+                    ? _state with { Current = [master] }
+                    : _state with { InSync = _state.InSync.Remove(master) };
+                (InSyncAtStart, CurrentAtStart) = ([.. _state.InSync], [.. _state.Current]);
             }
         }
     }

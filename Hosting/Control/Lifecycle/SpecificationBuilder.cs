@@ -18,7 +18,7 @@ internal sealed class SpecificationBuilder(TopologyPlan plan, NodeConfigurator c
             Mode = plan.Resource.Mode,
             DataNodes = GetDataNodes(),
             LastInSync = GetEndpoints(masterTracker.InSyncAtStart),
-            LastCurrent = plan.SavedState is { Current: { Count: > 0 } current } ? GetEndpoints(current) : null,
+            LastCurrent = masterTracker.CurrentAtStart is { Count: > 0 } current ? GetEndpoints(current) : null,
             SavePromotionIntent = plan.Directory.IsPersistent ? SaveIntent : null,
             Sentinels = [.. plan.Sentinels.Select(ToTopologyNode)],
             Tls = plan.Tls?.Client,

@@ -50,11 +50,10 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         var copies = new KeyCounts(
             await Task.WhenAll(masters.Select(master => ReadKeysAsync(master.Endpoint, cancellationToken))).ConfigureAwait(false));
         var first = nodes.DataNodes[0];
-        var hasLoadedWrites = _current is not null && masters.Exists(master => master.Endpoint == first)
-            && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false);
+        var isLastMaster = _current is not null && masters.Exists(master => master.Endpoint == first);
 
-        // The last master's writes count even if it has no keys, because they may have been deletions.
-        var holders = hasLoadedWrites ? [.. copies.NodesWithKeys.Union([first])] : copies.NodesWithKeys;
+        // The last master counts even if it has no keys, because its writes may have been deletions.
+        var holders = isLastMaster ? [.. copies.NodesWithKeys.Union([first])] : copies.NodesWithKeys;
         if (holders.Count > 1 && !holders.All(_syncedNodes.Contains))
         {
             throw new RedisAdministrationException(
@@ -63,7 +62,9 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         }
 
         // Prefer the last master over lagging copies. Fail if it has lost its data and only lagging copies remain.
-        return hasLoadedWrites && _current?.Contains(first) == true ? first : copies.ChooseMaster(lastMaster: first, _current);
+        return isLastMaster && _current!.Contains(first) && await HasLoadedWritesAsync(first, cancellationToken).ConfigureAwait(false)
+            ? first
+            : copies.ChooseMaster(lastMaster: first, _current);
     }
 
     /// <summary>Promotes the given node if necessary and makes all other reachable nodes its replicas.</summary>

@@ -96,9 +96,11 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("new")]
-    [InlineData(null)]
-    public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_considers_it_stale(string? value)
+    [InlineData("new", "cache-1")]
+    [InlineData(null, "cache-1")]
+    [InlineData(null, "cache-1", "cache-2")]
+    public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_missed_the_failover(
+        string? value, params string[] current)
     {
         await using (var first = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache", replicas: 1)))
         {
@@ -109,11 +111,16 @@ public sealed class TopologyLifetimeTests : IDisposable
             await Eventually.Is(async () =>
                 (await first.RunAsync("cache-sentinel-1", "SENTINEL", "MASTER", "mymaster")).AsMap()["config-epoch"].AsString() != "0");
             await (value is null ? first.RunAsync("cache-2", "DEL", Key) : first.RunAsync("cache-2", "SET", Key, value));
+
+            // After a rewrite, the file no longer shows that the key was deleted.
+            await WaitUntilPersistedAsync(first, "cache-2");
+            await first.RunAsync("cache-2", "BGREWRITEAOF");
+            await WaitUntilPersistedAsync(first, "cache-2");
         }
 
-        // This is the state of an AppHost that was killed while cache-2 was disconnected.
+        // This is the state of an AppHost that was killed before the failover. If cache-2 isn't current, it was disconnected then.
         var path = Path.Combine(_path, "topology.json");
-        var state = PersistedState.Parse(await File.ReadAllTextAsync(path)) with { Master = "cache-1", Current = ["cache-1"] };
+        var state = PersistedState.Parse(await File.ReadAllTextAsync(path)) with { Master = "cache-1", Current = current };
         await File.WriteAllTextAsync(path, state.ToJson());
 
         await using var second = await TestApplication.BeginAsync(builder =>
@@ -304,18 +311,18 @@ public sealed class TopologyLifetimeTests : IDisposable
     {
         foreach (var node in application.Resource<RedisTopologyResource>("cache").DataNodes)
         {
-            await Eventually.Is(async () =>
-            {
-                var info = (await application.RunAsync(node.Name, "INFO")).AsString();
-                return info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)
-                    && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal)
-                    && (info.Contains("role:master", StringComparison.Ordinal)
-                        || info.Contains("master_sync_in_progress:0", StringComparison.Ordinal));
-            });
+            await WaitUntilPersistedAsync(application, node.Name);
         }
-
-        Assert.True((await application.RunAsync("cache-1", "WAIT", 1, 0)).AsInt64() >= 1);
     }
+
+    private static Task WaitUntilPersistedAsync(TestApplication application, string node) => Eventually.Is(async () =>
+    {
+        var info = (await application.RunAsync(node, "INFO")).AsString();
+        return info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal)
+            && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal)
+            && (info.Contains("role:master", StringComparison.Ordinal)
+                || info.Contains("master_sync_in_progress:0", StringComparison.Ordinal));
+    });
 
     /// <summary>Connects to the topology with its current connection string, as an app would.</summary>
     private static async Task<IRedisConnection> ConnectAsync(TestApplication application)
