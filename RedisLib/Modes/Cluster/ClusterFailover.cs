@@ -29,7 +29,7 @@ internal static class ClusterFailover
         reports.FirstOrDefault(report => report.Endpoint == replica) is { Role.HasStaleCopy: true, Myself.MasterId: { } masterId }
         && !reports.Any(report => report.Error is null && report.Myself?.Id == masterId);
 
-    /// <summary>Returns whether TAKEOVER is certain to give a replica a higher epoch than its master's.</summary>
+    /// <summary>Returns whether TAKEOVER gives a replica a higher epoch than the one that it knows for its master.</summary>
     /// <remarks>
     /// TAKEOVER keeps the replica's epoch if that's already the highest, and a master with the same epoch could then reclaim its slots.
     /// FORCE starts an election, which raises the highest epoch even without a vote.
