@@ -7,10 +7,16 @@ migration_failures_file=/tmp/migration-failures
 # The number of seconds that a node can take to reply while it's migrating.
 migration_reply_timeout=30
 
+# Redis completes an import without the keys that min-replicas-to-write rejects, and a restarted node has that setting for a while.
+# An import doesn't survive a restart, so it's enough to check the setting at the moment that the import starts.
+import_script="if redis.call('info', 'replication'):find('min_slaves_good_slaves') then return end
+return redis.call('cluster', 'migration', 'import', unpack(ARGV))"
+
 can_migrate_atomically() {
-  [ "$(cat $migration_failures_file 2>/dev/null | wc -l)" -lt $max_migration_failures ] &&
-    query_self command info 'cluster|migration' 'cluster|migrateslots' | grep -q '^cluster|migrat'
+  [ "$(cat $migration_failures_file 2>/dev/null | wc -l)" -lt $max_migration_failures ] || return
+  has_cluster_command migrateslots || { has_cluster_command migration && [ "$(setting 'min-(replicas|slaves)-to-write' 0)" = 0 ]; }
 }
+has_cluster_command() { query_self command info "cluster|$1" | grep -q "^cluster|$1"; }
 
 # Carries out $moves, which is the plan of 'redis-cli --cluster rebalance'.
 migrate_atomically() {
@@ -24,9 +30,11 @@ migrate_slots() {
   cancel_migrations "$2" "$3"
   ranges=$(first_slots "$2" "$1") owned=$(first_slots "$3" 16384) initial_shape=$shape
   # shellcheck disable=SC2086 # Each number is an argument.
-  case $(query "$3" cluster migration import $ranges) in
-    ERR*[Uu]nknown*) query "$2" cluster migrateslots slotsrange $ranges node "$(query "$3" cluster myid)" >/dev/null ;;
-  esac
+  if has_cluster_command migrateslots; then
+    query "$2" cluster migrateslots slotsrange $ranges node "$(query "$3" cluster myid)"
+  else
+    query "$3" eval "$import_script" 0 $ranges
+  fi >/dev/null
   while is_migrating "$2" "$3" && load_shape && [ "$shape" = "$initial_shape" ]; do sleep 1; done
   cancel_migrations "$2" "$3"
   [ "$shape" = "$initial_shape" ] || because 'canceled a slot move, because the size has changed' || return

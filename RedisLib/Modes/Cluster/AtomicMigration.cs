@@ -24,13 +24,15 @@ internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move
     protected IEnumerable<RedisArgument> Ranges =>
         SlotRange.FromSlots(move.Slots).SelectMany(range => new RedisArgument[] { range.First, range.Last });
 
-    /// <summary>Returns a migration that both nodes support, or null if there is none.</summary>
+    /// <summary>Returns a migration that both nodes support and that is safe for the target, or null if there is none.</summary>
     public static async Task<AtomicMigration?> TryCreateAsync(IReshardNodes connections, SlotMove move)
     {
         var replies = await Task.WhenAll(
             new[] { move.Source, move.Target }.Select(node => connections.SendAsync(node.Endpoint, [SupportQuery]))).ConfigureAwait(false);
         bool IsSupported(int command) => Array.TrueForAll(replies, reply => !reply[0].IsError && !reply[0].AsArray()[command].IsNull);
-        return IsSupported(0) ? new RedisImport(connections, move) : IsSupported(1) ? new ValkeyExport(connections, move) : null;
+        return IsSupported(0) && await RedisImport.CanStartAsync(connections, move.Target).ConfigureAwait(false)
+            ? new RedisImport(connections, move)
+            : IsSupported(1) ? new ValkeyExport(connections, move) : null;
     }
 
     /// <summary>Cancels the migrations of a node, unless it's unreachable. Their slots stay with the source.</summary>
@@ -78,12 +80,27 @@ internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move
         new($"Moving slots from {move.Source.Endpoint} to {move.Target.Endpoint} failed: {reason}");
 
     /// <summary>Uses <c>CLUSTER MIGRATION</c> (Redis 8.4 or later), which is sent to the target.</summary>
+    /// <remarks>
+    /// Redis completes an import without the keys that <c>min-replicas-to-write</c> rejects. The target could restart with that setting
+    /// between two commands, so a script checks it and starts the import at the same moment. An import doesn't survive a restart.
+    /// </remarks>
     private sealed class RedisImport(IReshardNodes connections, SlotMove move) : AtomicMigration(connections, move)
     {
+        private const string ImportScript = """
+            if redis.call('info', 'replication'):find('min_slaves_good_slaves') then
+              return redis.error_reply('ERR min-replicas-to-write could reject the imported keys')
+            end
+            return #ARGV > 0 and redis.call('cluster', 'migration', 'import', unpack(ARGV))
+            """;
+
         private string _id = string.Empty;
 
+        /// <summary>Returns whether the target allows the script and passes its check. Without slots, the script changes nothing.</summary>
+        public static async Task<bool> CanStartAsync(IReshardNodes nodes, ClusterNodeReport target) =>
+            !(await nodes.SendAsync(target.Endpoint, [RedisCommand.Create("EVAL", ImportScript, 0)]).ConfigureAwait(false))[0].IsError;
+
         protected override async Task StartAsync() => _id = (await Connections.RunAsync(
-            Move.Target, RedisCommand.Create("CLUSTER", ["MIGRATION", "IMPORT", .. Ranges])).ConfigureAwait(false)).AsString();
+            Move.Target, RedisCommand.Create("EVAL", [ImportScript, 0, .. Ranges])).ConfigureAwait(false)).AsString();
 
         protected override async Task<bool> IsCompleteAsync()
         {

@@ -200,7 +200,7 @@ internal sealed class SimulatedCluster : TimeProvider, IReshardNodes
         ["CLUSTER", "COUNTKEYSINSLOT", var slot] => RespValue.Integer(node.Data.In(Parse(slot)).Count),
         ["CLUSTER", "GETKEYSINSLOT", var slot, var count] => Texts(node.Data.In(Parse(slot)).Keys.Take(Parse(count))),
         ["CLUSTER", "SETSLOT", var slot, var state, .. var id] => SetSlot(node, Parse(slot), state, id is [var one] ? Find(one) : null),
-        ["CLUSTER", "MIGRATION", "IMPORT", .. var ranges] => StartImport(node, ranges),
+        ["EVAL", _, "0", .. var ranges] => ranges is [] ? RespValue.Null : StartImport(node, ranges),
         ["CLUSTER", "MIGRATION", "STATUS", ..] => ContinueImport(node),
         ["CLUSTER", "MIGRATION", "CANCEL", _] => RespValue.Integer(_imports.Remove(node) ? 1 : 0),
         ["COMMAND", ..] => List(IsAtomic ? Ok : RespValue.Null, RespValue.Null),
