@@ -10,8 +10,9 @@ namespace RedisTopologies.Hosting.Control.Lifecycle;
 
 /// <summary>Keeps a node that starts as a primary from accepting writes until that role is confirmed.</summary>
 /// <remarks>
-/// When the AppHost starts with saved data, every node starts as a primary. A Sentinel primary can also restart during a failover. These
-/// nodes start with an unreachable <c>min-replicas-to-write</c> value, and the guard later restores the configured value.
+/// When the AppHost starts with saved data, a node can start as a primary that has been replaced. A Sentinel or Cluster primary can also
+/// restart during or after a failover. These nodes start with an unreachable <c>min-replicas-to-write</c> value, and the guard later
+/// restores the configured value.
 /// </remarks>
 internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
 {
@@ -26,7 +27,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     /// <param name="plan">The plan of the topology.</param>
     /// <param name="isFormed">Whether the topology has been formed.</param>
     public static IEnumerable<KeyValuePair<string, string>> GetClosingLines(TopologyPlan plan, bool isFormed) =>
-        (isFormed ? plan.Resource.ServiceName is not null : plan.SavedState is not null)
+        (isFormed ? !plan.Resource.NeedsOperator : plan.SavedState is not null)
             ? GetSettings(plan).Select(setting => KeyValuePair.Create(setting.Name, setting.Closed))
             : [];
 
@@ -49,7 +50,8 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             }
             else if (observed.Masters.Contains(node.Endpoint))
             {
-                var condition = plan.Resource.ServiceName is null ? "it's the only master" : "a majority of the sentinels confirm its role";
+                var voters = plan.Resource.PersistsRoles ? "masters" : "sentinels";
+                var condition = plan.Resource.NeedsOperator ? "it's the only master" : $"a majority of the {voters} confirm its role";
                 observed = observed with
                 {
                     Health = TopologyHealth.Unhealthy,
@@ -61,10 +63,10 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         return observed;
     }
 
-    /// <summary>Returns whether the guard applies. It requires master-replica or Sentinel nodes that accept <c>CONFIG SET</c>.</summary>
+    /// <summary>Returns whether the guard applies. It requires Redis nodes that accept <c>CONFIG SET</c>.</summary>
     /// <remarks>Persistent containers are excluded because they can start without an AppHost.</remarks>
     private static bool IsEnabled(TopologyPlan plan) =>
-        (plan.Resource.NeedsOperator || plan.Resource.ServiceName is not null) && !plan.IsPersistent
+        (plan.Resource.NeedsOperator || plan.Resource.FailureDetectionTime is not null) && !plan.IsPersistent
         && NodeSwitch.CanStartClosed(plan.Resource.Settings);
 
     private static NodeSwitch[] GetSettings(TopologyPlan plan) => !IsEnabled(plan) ? [] :
@@ -106,8 +108,35 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         }
     }
 
+    private Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed) =>
+        plan.Resource.PersistsRoles ? IsShardOwnerAsync(primary, observed) : IsOnlyPrimaryAsync(primary, observed);
+
+    /// <summary>Returns whether a cluster primary has no slots, or a majority of the primaries consider it their healthy owner.</summary>
+    /// <remarks>Redis waits only two seconds after it starts, and then accepts writes until it notices that it has no peers.</remarks>
+    private async Task<bool> IsShardOwnerAsync(RedisEndpoint primary, TopologyDescription observed)
+    {
+        var ownView = await ReadSlotOwnersAsync(primary).ConfigureAwait(false);
+        if (ownView.Find(IsMyself) is not { } owner)
+        {
+            return true;
+        }
+
+        var primaries = observed.Nodes.Where(node => node.Role == NodeRole.Master);
+        var views = await Task.WhenAll(primaries.Select(node => ReadSlotOwnersAsync(node.Endpoint))).ConfigureAwait(false);
+        var votes = views.Count(view => view.Exists(IsMyself) && view.Exists(node => node.Id == owner.Id && !node.Flags.Contains("fail")));
+        return votes > ownView.Count / 2;
+
+        static bool IsMyself(ClusterNode node) => node.Flags.Contains("myself");
+    }
+
+    private async Task<List<ClusterNode>> ReadSlotOwnersAsync(RedisEndpoint node)
+    {
+        var reply = await observer.Administrator.GetConnection(node).ExecuteAsync(ClusterNodesReply.Command).ConfigureAwait(false);
+        return [.. ClusterNodesReply.Parse(reply.AsString(), node).Where(known => known.Slots.Count > 0)];
+    }
+
     /// <summary>Returns whether a node is the only primary. Any sentinels must be idle, and a majority must report it healthy.</summary>
-    private async Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed)
+    private async Task<bool> IsOnlyPrimaryAsync(RedisEndpoint primary, TopologyDescription observed)
     {
         if (observed.Nodes.Count(node => node.Role == NodeRole.Master) > 1)
         {

@@ -246,6 +246,23 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
+    public async Task A_restarted_cluster_primary_rejects_writes_until_a_majority_of_the_primaries_respond()
+    {
+        // With this timeout, Redis doesn't notice during the test that the other primaries are missing.
+        await using var application = await StartAsync(RedisMode.Cluster, topology => topology.WithFailoverTimes(TimeSpan.FromMinutes(5)));
+        string[] others = ["cache-2", "cache-3"];
+        await Task.WhenAll(others.Append(Primary).Select(node => application.ExecuteAsync(node, CommandNames.Kill)));
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
+
+        await Eventually.Is(async () =>
+            (await application.RunAsync(Primary, "CLUSTER", "INFO")).AsString().Contains("cluster_state:ok", StringComparison.Ordinal));
+        await AssertRejectsWritesAsync(application, Primary);
+
+        await application.ExecuteAsync(others[0], KnownResourceCommands.StartCommand);
+        await Eventually.Is(async () => (await application.RunAsync(Primary, "SET", Key, "new")).AsString() == "OK");
+    }
+
+    [Fact]
     public async Task The_successor_is_saved_before_it_is_promoted()
     {
         using var data = new TemporaryDirectory();
