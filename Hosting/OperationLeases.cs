@@ -8,12 +8,15 @@ internal enum Operation
     Resize,
     Experiment,
     Fault,
+
+    /// <summary>The part of an experiment that changes <c>min-replicas-to-write</c>.</summary>
+    Remedy,
 }
 
 /// <summary>Tracks which resources are busy. This class is thread-safe.</summary>
 /// <remarks>
-/// A drill excludes every other operation, and a migration excludes another migration. The rest can overlap, so that a test can inject a
-/// fault during a resize.
+/// A drill excludes every other operation, and a migration excludes another migration. A remedy excludes a resize, because a target would
+/// drop the keys that it rejects. The rest can overlap, so that a test can inject a fault during a resize.
 /// </remarks>
 internal sealed class OperationLeases
 {
@@ -66,12 +69,13 @@ internal sealed class OperationLeases
     }
 
     private static bool Conflict(Operation one, Operation other) =>
-        (one, other) is (Operation.Drill, _) or (_, Operation.Drill) or (Operation.Migration, Operation.Migration);
+        (one, other) is (Operation.Drill, _) or (_, Operation.Drill) or (Operation.Migration, Operation.Migration)
+            or (Operation.Remedy, Operation.Resize) or (Operation.Resize, Operation.Remedy);
 
     private static string Describe(Operation operation, string resource) => operation switch
     {
         Operation.Fault => $"{resource} has an injected fault. Heal it first.",
-        Operation.Experiment => $"An experiment on {resource} is running. Wait for it to end.",
+        Operation.Experiment or Operation.Remedy => $"An experiment on {resource} is running. Wait for it to end.",
         _ => $"A {operation.ToString().ToLowerInvariant()} that involves {resource} is running. Wait for it to end, or cancel it.",
     };
 

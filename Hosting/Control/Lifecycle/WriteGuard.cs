@@ -123,10 +123,17 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
 
         var primaries = observed.Nodes.Where(node => node.Role == NodeRole.Master);
         var views = await Task.WhenAll(primaries.Select(node => ReadSlotOwnersAsync(node.Endpoint))).ConfigureAwait(false);
-        var votes = views.Count(view => view.Exists(IsMyself) && view.Exists(node => node.Id == owner.Id && !node.Flags.Contains("fail")));
-        return votes > ownView.Count / 2;
+        return views.Count(view => view.Exists(IsMyself) && view.Exists(IsHealthyOwner)) > ownView.Count / 2
+            && !views.Any(view => view.Exists(IsSuccessor));
 
         static bool IsMyself(ClusterNode node) => node.Flags.Contains("myself");
+
+        bool IsHealthyOwner(ClusterNode node) =>
+            node.Id == owner.Id && node.IsLinkConnected && !node.Flags.Contains("fail") && !node.Flags.Contains("fail?");
+
+        // A forced promotion needs no majority, so the other votes can be outdated.
+        bool IsSuccessor(ClusterNode node) => node.Id != owner.Id && node.ConfigEpoch > owner.ConfigEpoch
+            && node.Slots.Any(range => range.First <= owner.Slots[0].Last && range.Last >= owner.Slots[0].First);
     }
 
     private async Task<List<ClusterNode>> ReadSlotOwnersAsync(RedisEndpoint node)

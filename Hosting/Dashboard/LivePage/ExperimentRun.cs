@@ -36,6 +36,7 @@ internal sealed class ExperimentRun(RunningTopology topology, Fault fault, Remed
         using var abandoned = new CancellationTokenSource();
         using var registration = stopping.Register(
             () => abandoned.CancelAfter(topology.Plan.IsPersistent ? PersistentRecoveryTimeout : TimeSpan.Zero));
+        using var lease = remedy == Remedy.MinReplicas ? topology.Services.Leases.Acquire(Operation.Remedy, topology.Name) : null;
         var minReplicas = new TemporaryMinReplicas(_dataNodes, _controller, topology.Services.Notifications);
         try
         {

@@ -9,7 +9,8 @@ migration_reply_timeout=30
 
 # Redis completes an import without the keys that min-replicas-to-write rejects, and a restarted node has that setting for a while.
 # An import doesn't survive a restart, so it's enough to check the setting at the moment that the import starts.
-import_script="if redis.call('info', 'replication'):find('min_slaves_good_slaves') then return end
+import_script="if redis.call('info', 'replication'):find('min_slaves_good_slaves') then
+return redis.error_reply('ERR min-replicas-to-write could reject the imported keys') end
 return redis.call('cluster', 'migration', 'import', unpack(ARGV))"
 
 can_migrate_atomically() {
@@ -30,11 +31,7 @@ migrate_slots() {
   cancel_migrations "$2" "$3"
   ranges=$(first_slots "$2" "$1") owned=$(first_slots "$3" 16384) initial_shape=$shape
   # shellcheck disable=SC2086 # Each number is an argument.
-  if has_cluster_command migrateslots; then
-    query "$2" cluster migrateslots slotsrange $ranges node "$(query "$3" cluster myid)"
-  else
-    query "$3" eval "$import_script" 0 $ranges
-  fi >/dev/null
+  refusal=$(start_migration "$2" "$3" $ranges | grep -E '^(ERR|NOPERM) ')
   while is_migrating "$2" "$3" && load_shape && [ "$shape" = "$initial_shape" ]; do sleep 1; done
   cancel_migrations "$2" "$3"
   [ "$shape" = "$initial_shape" ] || because 'canceled a slot move, because the size has changed' || return
@@ -43,9 +40,20 @@ migrate_slots() {
     rm -f $migration_failures_file
   else
     echo >>$migration_failures_file
-    because "moving slots from $2 to $3 failed and will be retried; the logs of these nodes show the cause"
+    because "moving slots from $2 to $3 failed and will be retried: ${refusal:-the logs of these nodes show the cause}"
   fi
 }
+
+# start_migration SOURCE TARGET FIRST LAST...: prints the server's reply.
+start_migration() (
+  source=$1 recipient=$2
+  shift 2
+  if has_cluster_command migrateslots; then
+    query "$source" cluster migrateslots slotsrange "$@" node "$(query "$recipient" cluster myid)"
+  else
+    query "$recipient" eval "$import_script" 0 "$@"
+  fi
+)
 
 # first_slots NODE COUNT: prints the first and last slot of each range that makes up the node's lowest slots.
 first_slots() {

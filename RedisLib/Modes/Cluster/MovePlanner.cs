@@ -81,12 +81,16 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
             // A replica that was too busy to respond still counts.
             var replicas = up.Select(node => node.Myself!).Concat(target.Nodes.Where(node => !node.Flags.Contains("fail")))
                 .Where(node => node.MasterId == target.Myself!.Id).DistinctBy(node => node.Id, StringComparer.Ordinal).Count();
-            if (await settings.GetAsync(target.Endpoint, "min-replicas-to-write").ConfigureAwait(false) is { } required
-                && int.Parse(required, CultureInfo.InvariantCulture) > replicas)
+            if (await settings.GetAsync(target.Endpoint, "min-replicas-to-write").ConfigureAwait(false) is { } setting
+                && int.Parse(setting, CultureInfo.InvariantCulture) is var required && required > replicas)
             {
-                throw ReshardCommands.Stop(
+                // A restarted master requires more replicas than the cluster has nodes, until its role is confirmed.
+                throw new RedisAdministrationException(
                     $"{target.Endpoint} would reject the keys, because its min-replicas-to-write is {required} and its number of running "
-                    + $"replicas is {replicas}. Start or add replicas, or lower the setting.");
+                    + $"replicas is {replicas}. Start or add replicas, or lower the setting.")
+                {
+                    IsPermanent = required <= target.Nodes.Count,
+                };
             }
         }
     }

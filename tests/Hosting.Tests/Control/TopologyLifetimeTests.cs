@@ -313,6 +313,8 @@ public sealed class TopologyLifetimeTests : IDisposable
         {
             await WaitUntilPersistedAsync(application, node.Name);
         }
+
+        Assert.True((await application.RunAsync("cache-1", "WAIT", 1, 0)).AsInt64() >= 1);
     }
 
     private static Task WaitUntilPersistedAsync(TestApplication application, string node) => Eventually.Is(async () =>

@@ -1,5 +1,6 @@
 using System.Net;
 using RedisTopologies;
+using RedisTopologies.Hosting;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using RedisTopologies.Hosting.Model.Configuration;
 using TestServers;
@@ -45,6 +46,8 @@ public sealed class ExperimentTests(SharedLivePage shared) : IClassFixture<Share
         Assert.Empty(await Page.WaitForAsync<Dictionary<ExperimentFault, SkippedTopology[]>>("skips", _ => true));
         Assert.NotEqual(0, running.Topologies[1].Runs[0].Count(WriteOutcome.Lost));
         Assert.Equal($"1 {MinReplicas.DefaultMaxLagSeconds}, 2 keys", await DescribeAsync("cache-2"));
+        Assert.Throws<DistributedApplicationException>(
+            () => shared.Application.Services.Running("cache").Services.Leases.ThrowIfBusy(Operation.Resize, "cache"));
 
         await Eventually.Is(
             async () => await Task.WhenAll(Nodes.Select(DescribeAsync)) is ["0 7, 1 keys", "0 7, 1 keys"], TimeSpan.FromSeconds(30));

@@ -104,6 +104,22 @@ public sealed class ReshardSimulationTests
     }
 
     [Fact]
+    public async Task A_resize_waits_for_a_target_that_rejects_writes_after_a_restart()
+    {
+        var start = _cluster.GetTimestamp();
+        _cluster.Interfere = () =>
+        {
+            _cluster.Configure("min-replicas-to-write", _cluster.GetElapsedTime(start) < TimeSpan.FromSeconds(2) ? 1000 : 0);
+            return false;
+        };
+
+        await _cluster.ReshardAsync(3, LastShard);
+
+        AssertBalanced(masters: 3);
+        AssertIntact();
+    }
+
+    [Fact]
     public async Task A_key_above_a_request_limit_that_cannot_be_raised_is_named_and_the_resize_is_rolled_back()
     {
         Fill(slot: 16000, keys: 1, 2 * Mebibyte);

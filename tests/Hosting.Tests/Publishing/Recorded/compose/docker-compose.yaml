@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c398c335
+      redis-topologies.script: a99b55ad
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
