@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using RedisLib;
 using RedisLib.Administration;
+using RedisLib.Resp;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Model.Configuration;
@@ -22,6 +23,13 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
 
     /// <summary>The run ID that each node had when its writes were last found to be enabled.</summary>
     private readonly ConcurrentDictionary<RedisEndpoint, string?> _openRuns = [];
+
+    /// <summary>Gets the command whose reply <see cref="IsClosed"/> checks.</summary>
+    public static RedisCommand StateQuery { get; } = RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting);
+
+    /// <summary>Returns whether a node's reply to <see cref="StateQuery"/> shows that the guard has disabled its writes.</summary>
+    public static bool IsClosed(RespValue reply) =>
+        ReplyFields.ParseMap(reply).GetValueOrDefault(MinReplicas.ReplicasSetting) == UnreachableReplicas;
 
     /// <summary>Returns the redis.conf lines that disable writes on a node that starts as a primary. The result can be empty.</summary>
     /// <param name="plan">The plan of the topology.</param>
@@ -83,9 +91,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         try
         {
             var connection = observer.Administrator.GetConnection(node.Endpoint);
-            var current = await connection.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting))
-                .ConfigureAwait(false);
-            if (ReplyFields.ParseMap(current).GetValueOrDefault(MinReplicas.ReplicasSetting) != UnreachableReplicas)
+            if (!IsClosed(await connection.ExecuteAsync(StateQuery).ConfigureAwait(false)))
             {
                 return true;
             }
@@ -111,29 +117,19 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     private Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed) =>
         plan.Resource.PersistsRoles ? IsShardOwnerAsync(primary, observed) : IsOnlyPrimaryAsync(primary, observed);
 
-    /// <summary>Returns whether a cluster primary has no slots, or a majority of the primaries consider it their healthy owner.</summary>
+    /// <summary>Returns whether a cluster primary has no slots, or the other primaries confirm that it owns them.</summary>
     /// <remarks>Redis waits only two seconds after it starts, and then accepts writes until it notices that it has no peers.</remarks>
     private async Task<bool> IsShardOwnerAsync(RedisEndpoint primary, TopologyDescription observed)
     {
         var ownView = await ReadSlotOwnersAsync(primary).ConfigureAwait(false);
-        if (ownView.Find(IsMyself) is not { } owner)
+        if (ownView.Find(ShardOwnership.IsMyself) is not { } owner)
         {
             return true;
         }
 
         var primaries = observed.Nodes.Where(node => node.Role == NodeRole.Master);
         var views = await Task.WhenAll(primaries.Select(node => ReadSlotOwnersAsync(node.Endpoint))).ConfigureAwait(false);
-        return views.Count(view => view.Exists(IsMyself) && view.Exists(IsHealthyOwner)) > ownView.Count / 2
-            && !views.Any(view => view.Exists(IsSuccessor));
-
-        static bool IsMyself(ClusterNode node) => node.Flags.Contains("myself");
-
-        bool IsHealthyOwner(ClusterNode node) =>
-            node.Id == owner.Id && node.IsLinkConnected && !node.Flags.Contains("fail") && !node.Flags.Contains("fail?");
-
-        // A forced promotion needs no majority, so the other votes can be outdated.
-        bool IsSuccessor(ClusterNode node) => node.Id != owner.Id && node.ConfigEpoch > owner.ConfigEpoch
-            && node.Slots.Any(range => range.First <= owner.Slots[0].Last && range.Last >= owner.Slots[0].First);
+        return ShardOwnership.IsConfirmed(owner, ownView.Count, views);
     }
 
     private async Task<List<ClusterNode>> ReadSlotOwnersAsync(RedisEndpoint node)

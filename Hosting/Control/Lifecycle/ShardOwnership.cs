@@ -1,0 +1,30 @@
+using RedisLib.Administration;
+
+namespace RedisTopologies.Hosting.Control.Lifecycle;
+
+/// <summary>Decides whether a restarted cluster primary still owns its slots.</summary>
+internal static class ShardOwnership
+{
+    /// <summary>Returns whether a majority of the primaries consider a node a healthy owner, and none knows a successor.</summary>
+    /// <param name="owner">The node's own entry in <c>CLUSTER NODES</c>.</param>
+    /// <param name="shards">The number of shards that the node knows.</param>
+    /// <param name="views">For each primary that responded, the entries of its <c>CLUSTER NODES</c> reply that have slots.</param>
+    public static bool IsConfirmed(ClusterNode owner, int shards, IReadOnlyList<List<ClusterNode>> views)
+    {
+        var entries = views.SelectMany(view => view).ToList();
+        var responded = entries.Where(IsMyself).Select(node => node.Id).ToHashSet(StringComparer.Ordinal);
+
+        // Redis 7.0 can keep a slot's previous owner forever, so a report about another node counts only if that node didn't respond.
+        var claims = entries.Where(node => IsMyself(node) || !responded.Contains(node.Id));
+        return views.Count(view => view.Exists(IsMyself) && view.Exists(IsHealthyOwner)) > shards / 2 && !claims.Any(IsSuccessor);
+
+        bool IsHealthyOwner(ClusterNode node) =>
+            node.Id == owner.Id && node.IsLinkConnected && !node.Flags.Contains("fail") && !node.Flags.Contains("fail?");
+
+        // A forced promotion needs no majority, so the other votes can be outdated.
+        bool IsSuccessor(ClusterNode node) => node.Id != owner.Id && node.ConfigEpoch > owner.ConfigEpoch
+            && node.Slots.Any(claimed => owner.Slots.Any(owned => claimed.First <= owned.Last && claimed.Last >= owned.First));
+    }
+
+    public static bool IsMyself(ClusterNode node) => node.Flags.Contains("myself");
+}
