@@ -87,8 +87,16 @@ internal sealed class TemporaryMinReplicas(
     /// <summary>Returns the settings that remain to be restored. A stopped node gets a new configuration file when it starts.</summary>
     private async Task<NodeSetting[]> TryRestoreAsync(IReadOnlyList<NodeSetting> settings)
     {
-        var replies = await Task.WhenAll(settings.Select(SetAsync)).ConfigureAwait(false);
+        var replies = await Task.WhenAll(settings.Select(RestoreUnlessClosedAsync)).ConfigureAwait(false);
         return [.. settings.Where((setting, index) => replies[index].Reply is null && !HasExited(setting.Node))];
+    }
+
+    /// <summary>Restores a setting, unless the node has restarted and must reject writes until its role is confirmed.</summary>
+    private async Task<NodeReply> RestoreUnlessClosedAsync(NodeSetting setting)
+    {
+        var state = await controller.QueryAsync(setting.Node, WriteGuard.StateQuery, NodeTimeout, CancellationToken.None)
+            .ConfigureAwait(false);
+        return state.Reply is { } reply && !WriteGuard.IsClosed(reply) ? await SetAsync(setting).ConfigureAwait(false) : state;
     }
 
     private bool HasExited(string node) =>

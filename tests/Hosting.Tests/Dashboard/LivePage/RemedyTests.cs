@@ -1,3 +1,4 @@
+using Hosting.Tests.Control;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using TestServers;
@@ -47,5 +48,23 @@ public sealed class RemedyTests
         Assert.Equal("10", await GetMaxLagAsync("cache-1"));
         await application.ExecuteAsync("cache-2", "resume");
         await Eventually.Is(async () => await GetMaxLagAsync("cache-2") == "7");
+    }
+
+    [Fact]
+    public async Task Restoring_the_setting_does_not_enable_writes_on_a_restarted_primary_that_is_not_confirmed()
+    {
+        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisSentinel("cache", replicas: 1));
+        var cache = application.Resource<RedisTopologyResource>("cache");
+        var setting = new TemporaryMinReplicas(["cache-1"], application.Services.Running("cache").Controller, application.Notifications);
+        await setting.ApplyAsync(application.Deadline);
+
+        // Without the sentinels, nothing confirms the primary.
+        await Task.WhenAll(cache.Nodes.Except(cache.DataNodes).Select(node => application.ExecuteAsync(node.Name, "kill")));
+        await application.ExecuteAsync("cache-1", "kill");
+        await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
+        await Eventually.Is(() => application.Services.Running("cache").Controller.Description!.ProblemText.Contains("rejects writes"));
+        await setting.RestoreAsync(TimeProvider.System, application.Deadline);
+
+        await PrimaryRecoveryTests.AssertRejectsWritesAsync(application, "cache-1");
     }
 }
