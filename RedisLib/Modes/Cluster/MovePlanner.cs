@@ -74,7 +74,10 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
     }
 
     /// <summary>Throws if a target has too few replicas to accept writes.</summary>
-    public async Task ThrowIfReadOnlyAsync(IReadOnlyList<SlotMove> moves, IReadOnlyList<ClusterNodeReport> up)
+    /// <param name="moves">The planned moves.</param>
+    /// <param name="up">The nodes that are up.</param>
+    /// <param name="isFirst">Whether no slot has moved yet. Later, the resize waits for a missing replica instead of stopping.</param>
+    public async Task ThrowIfReadOnlyAsync(IReadOnlyList<SlotMove> moves, IReadOnlyList<ClusterNodeReport> up, bool isFirst)
     {
         foreach (var target in moves.Select(move => move.Target).DistinctBy(target => target.Endpoint))
         {
@@ -85,11 +88,18 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
                 && int.Parse(setting, CultureInfo.InvariantCulture) is var required && required > replicas)
             {
                 // A restarted master requires more replicas than the cluster has nodes, until its role is confirmed.
+                if (required > target.Nodes.Count)
+                {
+                    throw new RedisAdministrationException(
+                        $"{target.Endpoint} rejects writes because its min-replicas-to-write is {required}. After a restart, a master has "
+                        + "this value until its role is confirmed.");
+                }
+
                 throw new RedisAdministrationException(
                     $"{target.Endpoint} would reject the keys, because its min-replicas-to-write is {required} and its number of running "
                     + $"replicas is {replicas}. Start or add replicas, or lower the setting.")
                 {
-                    IsPermanent = required <= target.Nodes.Count,
+                    IsPermanent = isFirst,
                 };
             }
         }

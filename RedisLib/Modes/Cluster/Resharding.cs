@@ -290,7 +290,7 @@ internal sealed class Resharding
     private async Task MoveAsync(IReadOnlyList<SlotMove> moves, CancellationToken cancellationToken)
     {
         var isFirst = !_history.HasStartedMoving;
-        await _planner.ThrowIfReadOnlyAsync(isFirst ? moves : [], _up).ConfigureAwait(false);
+        await _planner.ThrowIfReadOnlyAsync(moves, _up, isFirst).ConfigureAwait(false);
         moves = await _planner.PlanAsync(moves, _up, isFirst ? NodeUsage.PlannedPercent : NodeUsage.MovingPercent).ConfigureAwait(false);
         _history.AddMoves(moves);
         if (isFirst && moves.Any(move => move.IsRepacked && !_leaving.Contains(move.Source.Endpoint)))

@@ -120,6 +120,30 @@ public sealed class ReshardSimulationTests
     }
 
     [Fact]
+    public async Task A_resize_waits_for_a_target_that_restarts_while_slots_are_moving()
+    {
+        var closedTime = TimeSpan.FromSeconds(20);
+        long? restart = null;
+        _cluster.Interfere = () =>
+        {
+            if (restart is null && _cluster.Nodes[3].Migrating.Count > 0)
+            {
+                restart = _cluster.GetTimestamp();
+                _cluster.Crash(_cluster.Nodes[0], failsOver: false);
+            }
+
+            _cluster.Configure("min-replicas-to-write", restart is { } time && _cluster.GetElapsedTime(time) < closedTime ? 1000 : 0);
+            return false;
+        };
+
+        await _cluster.ReshardAsync(3, LastShard);
+
+        Assert.True(_cluster.GetElapsedTime(restart!.Value) >= closedTime);
+        AssertBalanced(masters: 3);
+        AssertIntact();
+    }
+
+    [Fact]
     public async Task A_key_above_a_request_limit_that_cannot_be_raised_is_named_and_the_resize_is_rolled_back()
     {
         Fill(slot: 16000, keys: 1, 2 * Mebibyte);
