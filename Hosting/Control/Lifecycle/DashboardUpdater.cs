@@ -36,6 +36,9 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     /// <summary>Gets the callback that returns the network faults of a node, or of the whole topology if the node is null.</summary>
     public Func<string?, IReadOnlyList<NetworkFault>> GetFaults { get; init; } = _ => [];
 
+    /// <summary>Gets the callback that returns the missing primaries that the topology can't replace without an operator.</summary>
+    public Func<TopologyDescription, IEnumerable<RedisEndpoint>> GetAwaitedPrimaries { get; init; } = _ => [];
+
     /// <summary>Sets the endpoints of the nodes, keyed by node name.</summary>
     public void SetEndpoints(Dictionary<string, RedisEndpoint> endpoints)
     {
@@ -140,6 +143,7 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     {
         var status = statistics.GetProperties(description.Masters)
             .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.GetSummary(plan.Resource, description, Names, plan.Membership.IsRetired)));
+        status = WithWait(status, [.. GetAwaitedPrimaries(description).Select(primary => NodeStatus.GetName(primary, Names))]);
         var faults = NetworkFault.Describe(GetFaults(null));
         status = faults is null ? status : status.Append(new(NodeStatus.FaultsProperty, faults));
         var resize = plan.Membership.ResizeStatus;
@@ -164,6 +168,14 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
             await TriggerHealthCheckAsync(plan.Resource).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Adds the primaries that the topology is waiting for, and removes the key count, which would omit their keys.</summary>
+    /// <remarks>The values are short because the dashboard truncates long text, such as the health check's description.</remarks>
+    private static IEnumerable<KeyValuePair<string, string>> WithWait(IEnumerable<KeyValuePair<string, string>> status, string[] awaited) =>
+        awaited.Length == 0 ? status : status
+            .Where(property => property.Key != TopologyStatistics.KeysProperty)
+            .Append(new(NodeStatus.WaitingForProperty, $"{string.Join(", ", awaited)}, which may have the latest writes"))
+            .Append(new(NodeStatus.NextStepProperty, $"Start {awaited[0]}, or run Force failover and lose them"));
 
     private Task ShowStatusAsync(IEnumerable<KeyValuePair<string, string>> status)
     {

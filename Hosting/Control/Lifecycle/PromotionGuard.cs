@@ -47,7 +47,8 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
 
     /// <summary>Returns the missing primaries that no replica can replace without losing writes that reached a disk.</summary>
     public IEnumerable<RedisEndpoint> GetAwaitedPrimaries(TopologyDescription observed) =>
-        GetMissingPrimaries(observed).Where(primary => !GetReplicas(observed, primary).Any(replica => this[replica].IsEligible));
+        GetMissingPrimaries(observed)
+            .Where(primary => IsEnabled && !GetReplicas(observed, primary).Any(replica => this[replica].IsEligible));
 
     public string DescribeWait(RedisEndpoint primary) =>
         $"waiting for {primary}, which may have the only copy of the latest writes. "

@@ -15,7 +15,7 @@ internal sealed partial class TopologyController
         var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
         await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
         replica = await AvoidUnsavedAsync(replica, cancellationToken).ConfigureAwait(false);
-        if (node is null && _guard.IsEnabled && _guard.GetAwaitedPrimaries(Description!).ToList() is [var awaited, ..])
+        if (node is null && _guard.GetAwaitedPrimaries(Description!).ToList() is [var awaited, ..])
         {
             throw new RedisAdministrationException($"{_plan.Name} is {_guard.DescribeWait(awaited)}.");
         }

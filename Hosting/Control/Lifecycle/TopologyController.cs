@@ -54,7 +54,11 @@ internal sealed partial class TopologyController : IAsyncDisposable
         var origins = services.Provider.GetRequiredService<RelayOrigins>();
         _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, origins, _time) : null;
         Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
-        _dashboard = new DashboardUpdater(plan, services.Notifications, _time) { GetFaults = Faults.GetFaults };
+        _dashboard = new DashboardUpdater(plan, services.Notifications, _time)
+        {
+            GetFaults = Faults.GetFaults,
+            GetAwaitedPrimaries = observed => _guard!.GetAwaitedPrimaries(observed),
+        };
         _masterTracker = new MasterTracker(plan, _logger, _time);
         _configurator = new NodeConfigurator(plan, _logger, _time);
         _specifications = new SpecificationBuilder(plan, _configurator, _masterTracker);

@@ -20,12 +20,14 @@ internal static partial class NodeStatus
     public const string ResizeProperty = PropertyPrefix + "resize";
     public const string TopologyProperty = PropertyPrefix + "topology";
     public const string LastFailoverProperty = PropertyPrefix + "last-failover";
+    public const string WaitingForProperty = PropertyPrefix + "waiting-for";
+    public const string NextStepProperty = PropertyPrefix + "next-step";
 
     /// <summary>The most important properties, in display order. The remaining properties are listed after them by name.</summary>
     private static readonly ImmutableArray<string> PropertyOrder =
     [
-        TopologyProperty, ResizeProperty, RoleProperty, ProblemProperty, PausedProperty, PartitionedProperty, FaultsProperty,
-        LastFailoverProperty,
+        TopologyProperty, WaitingForProperty, NextStepProperty, ResizeProperty, RoleProperty, ProblemProperty, PausedProperty,
+        PartitionedProperty, FaultsProperty, LastFailoverProperty,
     ];
 
     /// <summary>The text shown instead of a role when a node doesn't respond.</summary>

@@ -24,7 +24,8 @@ internal static class OperatorCommands
                 ? "Promotes a replica without involving the master. Use it when the master is partitioned or isn't responding."
                 : "Promotes a replica in place of a master that is down, even if the replica may be outdated.",
             ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost"
-                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old master accepts until you demote it." : "."),
+                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old master accepts until you demote it." : ".")
+                + " Deleted keys can reappear.",
             IconName = "Warning",
             Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
             UpdateState = TopologyCommands.WhenRunning,

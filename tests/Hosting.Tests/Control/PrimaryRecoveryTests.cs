@@ -19,7 +19,7 @@ public sealed class PrimaryRecoveryTests
     [Theory]
     [InlineData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
-    public async Task A_stale_replica_that_starts_first_waits_for_the_primary_or_an_operator(RedisMode mode)
+    public async Task A_stale_replica_that_starts_first_waits_for_the_primary(RedisMode mode)
     {
         await using var application = await StartAsync(mode);
         var replica = await RestartStaleReplicaFirstAsync(application);
@@ -28,14 +28,27 @@ public sealed class PrimaryRecoveryTests
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(
             () => GetController(application).FailOverAsync(node: null, application.Deadline));
         Assert.Contains(OperatorCommands.ForceFailOver, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(Primary, await application.WaitForPropertyAsync("cache", NodeStatus.WaitingForProperty, text => text is not null));
+        Assert.Contains("Force failover", await application.PropertyAsync("cache", NodeStatus.NextStepProperty));
+        Assert.Null(await application.PropertyAsync("cache", "redis.keys"));
 
         await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
         await WaitUntilHealthyAsync(application);
+        await application.WaitForPropertyAsync("cache", NodeStatus.WaitingForProperty, text => text is null);
         Assert.Equal("new", await GetAsync(application));
+    }
 
-        await RestartStaleReplicaFirstAsync(application);
+    [Theory]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task An_operator_can_promote_a_stale_replica(RedisMode mode)
+    {
+        await using var application = await StartAsync(mode);
+        var replica = await RestartStaleReplicaFirstAsync(application);
         await WaitUntilAwaitedAsync(application);
+
         await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
+
         Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription(replica)!.Role);
     }
 
