@@ -9,14 +9,15 @@ internal enum Operation
     Experiment,
     Fault,
 
-    /// <summary>The part of an experiment that changes <c>min-replicas-to-write</c>.</summary>
+    /// <summary>An experiment run that temporarily sets <c>min-replicas-to-write</c> on the nodes.</summary>
     Remedy,
 }
 
 /// <summary>Tracks which resources are busy. This class is thread-safe.</summary>
 /// <remarks>
-/// A drill excludes every other operation, and a migration excludes another migration. A remedy excludes a resize, because a target would
-/// drop the keys that it rejects. The rest can overlap, so that a test can inject a fault during a resize.
+/// A drill excludes every other operation, and a migration excludes another migration. A remedy excludes a resize, because
+/// <c>min-replicas-to-write</c> can make a node discard the keys that are moved to it. The rest can overlap, so that a test can inject a
+/// fault during a resize.
 /// </remarks>
 internal sealed class OperationLeases
 {

@@ -169,8 +169,10 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
         }
     }
 
-    /// <summary>Adds the primaries that the topology is waiting for, and removes the key count, which would omit their keys.</summary>
-    /// <remarks>The values are short because the dashboard truncates long text, such as the health check's description.</remarks>
+    /// <summary>Adds the properties that name the primaries that the topology is waiting for, and the next step.</summary>
+    /// <remarks>
+    /// The key count is hidden because it excludes the missing primaries. The values are short because the dashboard truncates long text.
+    /// </remarks>
     private static IEnumerable<KeyValuePair<string, string>> WithWait(IEnumerable<KeyValuePair<string, string>> status, string[] awaited) =>
         awaited.Length == 0 ? status : status
             .Where(property => property.Key != TopologyStatistics.KeysProperty)

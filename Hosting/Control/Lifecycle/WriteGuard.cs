@@ -24,10 +24,11 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     /// <summary>The run ID that each node had when its writes were last found to be enabled.</summary>
     private readonly ConcurrentDictionary<RedisEndpoint, string?> _openRuns = [];
 
-    /// <summary>Gets the command whose reply <see cref="IsClosed"/> checks.</summary>
+    /// <summary>Gets the command that reads a node's <c>min-replicas-to-write</c> setting.</summary>
     public static RedisCommand StateQuery { get; } = RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting);
 
-    /// <summary>Returns whether a node's reply to <see cref="StateQuery"/> shows that the guard has disabled its writes.</summary>
+    /// <summary>Determines whether a node still has the startup setting that disables writes.</summary>
+    /// <param name="reply">The node's reply to <see cref="StateQuery"/>.</param>
     public static bool IsClosed(RespValue reply) =>
         ReplyFields.ParseMap(reply).GetValueOrDefault(MinReplicas.ReplicasSetting) == UnreachableReplicas;
 
@@ -71,7 +72,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         return observed;
     }
 
-    /// <summary>Returns whether the guard applies. It requires Redis nodes that accept <c>CONFIG SET</c>.</summary>
+    /// <summary>Determines whether a topology's nodes can start with writes disabled. They must allow <c>CONFIG SET</c>.</summary>
     /// <remarks>Persistent containers are excluded because they can start without an AppHost.</remarks>
     private static bool IsEnabled(TopologyPlan plan) =>
         (plan.Resource.NeedsOperator || plan.Resource.FailureDetectionTime is not null) && !plan.IsPersistent
@@ -118,7 +119,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
         plan.Resource.PersistsRoles ? IsShardOwnerAsync(primary, observed) : IsOnlyPrimaryAsync(primary, observed);
 
     /// <summary>Returns whether a cluster primary has no slots, or the other primaries confirm that it owns them.</summary>
-    /// <remarks>Redis waits only two seconds after it starts, and then accepts writes until it notices that it has no peers.</remarks>
+    /// <remarks>Redis itself accepts writes two seconds after it starts, even if it hasn't reached any other node yet.</remarks>
     private async Task<bool> IsShardOwnerAsync(RedisEndpoint primary, TopologyDescription observed)
     {
         var ownView = await ReadSlotOwnersAsync(primary).ConfigureAwait(false);

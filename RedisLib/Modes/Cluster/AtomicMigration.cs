@@ -81,8 +81,9 @@ internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move
 
     /// <summary>Uses <c>CLUSTER MIGRATION</c> (Redis 8.4 or later), which is sent to the target.</summary>
     /// <remarks>
-    /// Redis completes an import without the keys that <c>min-replicas-to-write</c> rejects. The target could restart with that setting
-    /// between two commands, so a script checks it and starts the import at the same moment. An import doesn't survive a restart.
+    /// If <c>min-replicas-to-write</c> rejects an imported key, Redis discards the key and still reports success. A script checks the
+    /// setting and starts the import atomically, because the target could restart with that setting between two separate commands. A
+    /// later restart cancels the import.
     /// </remarks>
     private sealed class RedisImport(IReshardNodes connections, SlotMove move) : AtomicMigration(connections, move)
     {

@@ -87,7 +87,7 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
             if (await settings.GetAsync(target.Endpoint, "min-replicas-to-write").ConfigureAwait(false) is { } setting
                 && int.Parse(setting, CultureInfo.InvariantCulture) is var required && required > replicas)
             {
-                // A restarted master requires more replicas than the cluster has nodes, until its role is confirmed.
+                // A master restarts with a very high value that disables writes until its role is confirmed. The resize retries.
                 if (required > target.Nodes.Count)
                 {
                     throw new RedisAdministrationException(

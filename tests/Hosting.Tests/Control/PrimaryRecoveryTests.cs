@@ -261,7 +261,7 @@ public sealed class PrimaryRecoveryTests
     [Fact]
     public async Task A_restarted_cluster_primary_rejects_writes_until_a_majority_of_the_primaries_respond()
     {
-        // With this timeout, Redis doesn't notice during the test that the other primaries are missing.
+        // Use a long node timeout, so that Redis doesn't detect the missing primaries and reject writes by itself.
         await using var application = await StartAsync(RedisMode.Cluster, topology => topology.WithFailoverTimes(TimeSpan.FromMinutes(5)));
         string[] others = ["cache-2", "cache-3"];
         await Task.WhenAll(others.Append(Primary).Select(node => application.ExecuteAsync(node, CommandNames.Kill)));

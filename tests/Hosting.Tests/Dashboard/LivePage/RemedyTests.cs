@@ -58,7 +58,7 @@ public sealed class RemedyTests
         var setting = new TemporaryMinReplicas(["cache-1"], application.Services.Running("cache").Controller, application.Notifications);
         await setting.ApplyAsync(application.Deadline);
 
-        // Without the sentinels, nothing confirms the primary.
+        // Kill the sentinels first, so that the restarted primary keeps rejecting writes.
         await Task.WhenAll(cache.Nodes.Except(cache.DataNodes).Select(node => application.ExecuteAsync(node.Name, "kill")));
         await application.ExecuteAsync("cache-1", "kill");
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);

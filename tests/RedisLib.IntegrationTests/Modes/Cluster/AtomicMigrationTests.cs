@@ -20,7 +20,7 @@ public sealed class AtomicMigrationTests
     public Task Valkey_9_keeps_a_slot_on_its_source_if_the_target_rejects_writes() =>
         MoveToReadOnlyTargetAsync(CurrentServers.Valkey, isStillAtomic: true);
 
-    /// <summary>Makes the target reject writes after the migration has been chosen, as a restart does.</summary>
+    /// <summary>Creates a migration, disables writes on its target as a restart would, and verifies that the key stays.</summary>
     private static async Task MoveToReadOnlyTargetAsync(string server, bool isStillAtomic)
     {
         var options = new RedisProcessOptions { Executable = CurrentServers.Find(server)!, ConfigLines = ["repl-diskless-sync-delay 0"] };

@@ -106,15 +106,17 @@ public sealed class ReshardSimulationTests
     [Fact]
     public async Task A_resize_waits_for_a_target_that_rejects_writes_after_a_restart()
     {
+        var closedTime = TimeSpan.FromSeconds(20);
         var start = _cluster.GetTimestamp();
         _cluster.Interfere = () =>
         {
-            _cluster.Configure("min-replicas-to-write", _cluster.GetElapsedTime(start) < TimeSpan.FromSeconds(2) ? 1000 : 0);
+            _cluster.Configure("min-replicas-to-write", _cluster.GetElapsedTime(start) < closedTime ? 1000 : 0);
             return false;
         };
 
         await _cluster.ReshardAsync(3, LastShard);
 
+        Assert.True(_cluster.GetElapsedTime(start) >= closedTime);
         AssertBalanced(masters: 3);
         AssertIntact();
     }
