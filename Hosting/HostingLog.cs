@@ -61,8 +61,8 @@ internal static partial class HostingLog
     [LoggerMessage(14, LogLevel.Error, "{Topology}: {Reason}")]
     public static partial void NodeNotStarted(ILogger logger, string topology, string reason);
 
-    [LoggerMessage(13, LogLevel.Warning, "{Topology}: failed to export metrics to the dashboard: {Reason}")]
-    public static partial void MetricsNotSent(ILogger logger, string topology, string reason);
+    [LoggerMessage(13, LogLevel.Warning, "{Topology}: failed to export telemetry to the dashboard: {Reason}")]
+    public static partial void TelemetryNotSent(ILogger logger, string topology, string reason);
 
     [LoggerMessage(12, LogLevel.Information, "{Tool}: skipped because it requires a container runtime, but {Reason}.")]
     public static partial void ToolLeftOut(ILogger logger, string tool, string reason);
@@ -147,6 +147,22 @@ internal static partial class HostingLog
         LogLevel.Warning,
         "{Topology}: promoted {Replica} because the WithAvailabilityAfter wait is over. Writes that only {Primary} had are lost.")]
     public static partial void PromotedAfterWait(ILogger logger, string topology, string replica, string primary);
+
+    [LoggerMessage(
+        67,
+        LogLevel.Warning,
+        "{Topology} is waiting for an operator, because its primary {Primary} has exited. "
+        + "Start that node, or run 'fail-over' to promote a replica.")]
+    public static partial void WaitingForOperator(ILogger logger, string topology, string primary);
+
+    [LoggerMessage(68, LogLevel.Information, "{Topology}: {Node} changed its role from {OldRole} to {NewRole}.")]
+    public static partial void RoleChanged(ILogger logger, string topology, string node, string oldRole, string newRole);
+
+    [LoggerMessage(69, LogLevel.Information, "{Topology}: {Node} started a full resynchronization of {Count} of its replicas.")]
+    public static partial void FullResynchronization(ILogger logger, string topology, string node, long count);
+
+    [LoggerMessage(70, LogLevel.Warning, "{Topology}: slow command: {Command} took {Milliseconds:0.0} ms on {Node}.")]
+    public static partial void SlowCommand(ILogger logger, string topology, string command, double milliseconds, string node);
 
     [LoggerMessage(15, LogLevel.Information, "Published to {Folder}")]
     public static partial void Published(ILogger logger, string folder);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Execution;
 using RedisTopologies.Hosting.Drills.Reports;
@@ -30,6 +31,9 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
     /// <summary>Gets the apps that each drill compares, or null if there are none.</summary>
     public DrillComparison? Comparison { get; } =
         topology.Resource.Annotations.OfType<DrillAnnotation>().LastOrDefault(one => one.Comparison is not null)?.Comparison;
+
+    /// <summary>Gets the trace of the running or last drill, or null if there has been none.</summary>
+    public TopologyTrace? Trace { get; private set; }
 
     public bool IsRunning => _running is not null;
 
@@ -75,6 +79,8 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
         warnings.ForEach(drill.Progress.Warn);
         var used = apps.Where(app => app.Resource is not null && (app.IsJudged || options.DiscoversFirst));
         var lease = topology.Services.Leases.Acquire(Operation.Drill, [topology.Name, .. used.Select(app => app.Name)]);
+        var trace = topology.Controller.Telemetry.BeginOperation("drill");
+        (Trace, drill.Progress.StepBegan) = (trace.Trace, trace.BeginStep);
         (_canceled, _running) = (new(TaskCreationOptions.RunContinuationsAsynchronously), drill.Progress);
         Apps = [.. apps];
         return Task.Run(RunAsync, CancellationToken.None);
@@ -86,11 +92,13 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             try
             {
                 var report = await RunUntilCanceledAsync(drill, cancellationToken).ConfigureAwait(false);
+                trace.Error = report.Outcome == DrillOutcome.Passed ? null : "The drill didn't pass. Its report has the details.";
                 report = wasDebugging || Debugger.IsAttached ? IdeLimits.DiscloseDebugger(report) : report;
                 return _last = ReportFiles.Save(report, drill.Timeline, options.ReportDirectory, topology.Services.Time.GetLocalNow());
             }
             finally
             {
+                trace.Dispose();
                 _running = null;
             }
         }

@@ -77,6 +77,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets how long a primary must be unresponsive before Redis starts a failover, or null if Redis doesn't start one.</summary>
     internal virtual TimeSpan? FailureDetectionTime => null;
 
+    /// <summary>Gets the phases that a failover can have in addition to the promotion, in order.</summary>
+    internal virtual IReadOnlyList<FailoverPhase> FailoverPhases => [FailoverPhase.CatchUp("Failover request received")];
+
     /// <summary>Gets the setting that keeps an automatic failover from promoting a node, or null if there is none.</summary>
     internal virtual NodeSwitch? PromotionSetting => null;
 

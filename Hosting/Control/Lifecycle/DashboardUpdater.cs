@@ -48,6 +48,8 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
 
     public RedisEndpoint? GetEndpoint(string node) => _endpoints.TryGetValue(node, out var endpoint) ? endpoint : null;
 
+    public bool IsPartitioned(string node) => _partitioned.ContainsKey(node);
+
     /// <summary>Publishes the state of the topology together with a summary that explains it.</summary>
     public async Task SetStateAsync(string state, string summary)
     {

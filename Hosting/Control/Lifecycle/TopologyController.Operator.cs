@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
@@ -27,7 +28,8 @@ internal sealed partial class TopologyController
         }
 
         return await ChangeMasterAsync<ITopologyAdministrator>(
-            administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+            PromotionReason.Planned, replica, administrator => administrator.FailOverAsync(replica, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>
@@ -50,12 +52,16 @@ internal sealed partial class TopologyController
         if (_plan.Resource.NeedsOperator)
         {
             return await ChangeMasterAsync<IReplicationAdministrator>(
-                administrator => administrator.ForceFailOverAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+                PromotionReason.Forced,
+                replica,
+                administrator => administrator.ForceFailOverAsync(replica, cancellationToken),
+                cancellationToken).ConfigureAwait(false);
         }
 
         return _guard.IsEnabled && replica is { } chosen && candidates.Contains(chosen)
             ? await ChangeMasterAsync<IRecoveryAdministrator>(
-                administrator => administrator.PromoteAsync(chosen, cancellationToken), cancellationToken).ConfigureAwait(false)
+                PromotionReason.Forced, chosen, administrator => administrator.PromoteAsync(chosen, cancellationToken), cancellationToken)
+                .ConfigureAwait(false)
             : throw new RedisAdministrationException(
                 $"{_plan.Name} fails over automatically, so only a running replica of a master that is down can be promoted by force.");
     }
@@ -81,24 +87,27 @@ internal sealed partial class TopologyController
     }
 
     private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
-        Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
+        PromotionReason reason, RedisEndpoint? replica, Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
     {
         ThrowIfRetired();
         FailoverResult? result = null;
         await ChangeWithClientsPausedAsync<TAdministrator>(
-            async administrator => result = await RunPromotionAsync(() => change(administrator)).ConfigureAwait(false), cancellationToken)
-            .ConfigureAwait(false);
+            async administrator => result = await RunPromotionAsync(reason, replica, () => change(administrator)).ConfigureAwait(false),
+            cancellationToken).ConfigureAwait(false);
         return result!;
     }
 
-    private async Task<FailoverResult> RunPromotionAsync(Func<Task<FailoverResult>> promote)
+    private async Task<FailoverResult> RunPromotionAsync(PromotionReason reason, RedisEndpoint? replica, Func<Task<FailoverResult>> promote)
     {
+        var failover = Telemetry.Failovers.BeginRequest(reason, replica is { } chosen ? GetName(chosen) : null);
+        FailoverResult? result = null;
         try
         {
-            return await promote().ConfigureAwait(false);
+            return result = await promote().ConfigureAwait(false);
         }
         finally
         {
+            Telemetry.Failovers.EndRequest(failover, result is null ? null : GetName(result.NewMaster), result is { MayHaveLostWrites: false });
             _masterTracker.EndPromotion();
         }
     }

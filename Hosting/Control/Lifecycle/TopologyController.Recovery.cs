@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
+using RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
@@ -126,7 +127,8 @@ internal sealed partial class TopologyController
             && _guard.GetReplicas(observed, primary).Where(replica => _guard[replica].HasSynchronized).ToList() is [var best, ..])
         {
             // Don't wait for other changes. A resize that is in progress may be waiting for this node.
-            await RunPromotionAsync(() => ((IRecoveryAdministrator)Observer.Administrator).PromoteAsync(best, cancellationToken))
+            var administrator = (IRecoveryAdministrator)Observer.Administrator;
+            await RunPromotionAsync(PromotionReason.DataLost, best, () => administrator.PromoteAsync(best, cancellationToken))
                 .ConfigureAwait(false);
         }
     }
@@ -184,6 +186,11 @@ internal sealed partial class TopologyController
             // Without automatic failover, any primary that has exited can be replaced. One that is still running could accept writes.
             logged = awaited;
             var missing = _plan.Resource.NeedsOperator ? [.. _guard.GetMissingPrimaries(observed).Where(HasExited)] : awaited;
+            foreach (var primary in missing.Except(awaited).Except(since.Keys))
+            {
+                HostingLog.WaitingForOperator(_logger, _plan.Name, GetName(primary));
+            }
+
             since = missing.ToDictionary(primary => primary, primary => since.GetValueOrDefault(primary, _time.GetTimestamp()));
             foreach (var primary in missing.Where(one => _time.GetElapsedTime(since[one]) > _plan.Resource.Settings.AvailabilityAfter))
             {
@@ -201,7 +208,10 @@ internal sealed partial class TopologyController
         try
         {
             var result = await ChangeMasterAsync<IRecoveryAdministrator>(
-                administrator => administrator.PromoteAsync(replica, cancellationToken), cancellationToken).ConfigureAwait(false);
+                PromotionReason.WaitExpired,
+                replica,
+                administrator => administrator.PromoteAsync(replica, cancellationToken),
+                cancellationToken).ConfigureAwait(false);
             HostingLog.PromotedAfterWait(_logger, _plan.Name, GetName(result.NewMaster), GetName(result.OldMaster));
         }
         catch (RedisException failure)

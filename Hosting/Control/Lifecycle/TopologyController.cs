@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Routing;
-using RedisTopologies.Hosting.Control.Statistics;
+using RedisTopologies.Hosting.Control.Telemetry;
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Network.Relay;
 using RedisTopologies.Hosting.Planning;
@@ -50,10 +51,14 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _plan = plan;
         _services = services;
         _time = services.Time;
-        _logger = services.CreateLogger(plan.Resource);
+        Telemetry = new TopologyTelemetry(plan, services);
+        _logger = Telemetry.Logger;
         var origins = services.Provider.GetRequiredService<RelayOrigins>();
         _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, origins, _time) : null;
-        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger);
+        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger)
+        {
+            Injected = RecordPartition,
+        };
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time)
         {
             GetFaults = Faults.GetFaults,
@@ -65,11 +70,12 @@ internal sealed partial class TopologyController : IAsyncDisposable
         Observer = new TopologyObserver(_specifications.GetDataNodes, now => _masterTracker.Record(now, _dashboard.Names), _time)
         {
             MasterQuery = plan.Resource.MasterQuery,
+            Published = RecordSample,
         };
         _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
         _writeGuard = new WriteGuard(plan, Observer);
         Observer.Inspect = InspectAsync;
-        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
+        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, Telemetry.Failovers, services.Notifications, _logger, _time)
         {
             RepairSuspension = RepairSuspension,
         };
@@ -82,6 +88,8 @@ internal sealed partial class TopologyController : IAsyncDisposable
     public StartGate StartGate { get; } = new();
 
     public TopologyObserver Observer { get; }
+
+    public TopologyTelemetry Telemetry { get; }
 
     /// <summary>Gets the most recent observation of the topology, or null if the topology hasn't been formed yet.</summary>
     public TopologyDescription? Description => Observer.Description;
@@ -116,6 +124,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _faultRelay?.Dispose();
         _watcher.Dispose();
         _stopLock.Dispose();
+        await Telemetry.DisposeAsync().ConfigureAwait(false);
         await Observer.DisposeAsync().ConfigureAwait(false);
         _guard.Dispose();
         TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
@@ -131,9 +140,10 @@ internal sealed partial class TopologyController : IAsyncDisposable
     {
         try
         {
+            Telemetry.Start(cancellationToken);
             await BeginAsync(initialized, primary, cancellationToken).ConfigureAwait(false);
-            await FormAsync(cancellationToken).ConfigureAwait(false);
-            await WatchAsync(initialized, cancellationToken).ConfigureAwait(false);
+            var formation = await FormAsync(cancellationToken).ConfigureAwait(false);
+            await WatchAsync(initialized, formation, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -208,24 +218,27 @@ internal sealed partial class TopologyController : IAsyncDisposable
         Task ShowWaitAsync(string reason) => _dashboard.SetStateAsync(KnownResourceStates.Waiting, reason);
     }
 
-    private async Task FormAsync(CancellationToken cancellationToken)
+    /// <summary>Forms the topology, and returns the spans of the steps.</summary>
+    private async Task<TraceSpan[]> FormAsync(CancellationToken cancellationToken)
     {
+        var start = _time.GetUtcNow();
         Observer.Start(await _specifications.BuildAsync(cancellationToken).ConfigureAwait(false));
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
-        await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
+        var forming = await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(cancellationToken).ConfigureAwait(false);
         _configurator.IsFormed = true;
         await WaitUntilSavedAsync(_specifications.GetDataNodes().Select(node => node.Endpoint), cancellationToken).ConfigureAwait(false);
+        return [new("starting the nodes", start, forming), new("assigning the roles and synchronizing", forming, _time.GetUtcNow())];
     }
 
-    private Task WatchAsync(InitializeResourceEvent initialized, CancellationToken cancellationToken)
+    private Task WatchAsync(InitializeResourceEvent initialized, TraceSpan[] formation, CancellationToken cancellationToken)
     {
         _dashboard.Stopped = stopped => initialized.Eventing
             .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
         return Task.WhenAll(
             WatchMissingPrimariesAsync(cancellationToken),
             _watcher.RunAsync(cancellationToken),
-            TopologyMetrics.SendAsync(_plan.Resource, _services, () => Observer.Statistics, GetName, _logger, cancellationToken));
+            Telemetry.RunAsync(Observer, GetName, formation, cancellationToken));
     }
 
     private Task ShowFailureAsync(Exception failure)

@@ -36,7 +36,8 @@ internal sealed class TopologyFormation(
     /// <summary>
     /// Waits until the topology is formed. Errors are shown in the dashboard, and formation is retried until the user fixes them.
     /// </summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <returns>The time at which the successful attempt began.</returns>
+    public async Task<DateTimeOffset> RunAsync(CancellationToken cancellationToken)
     {
         var lastError = string.Empty;
         while (true)
@@ -46,12 +47,12 @@ internal sealed class TopologyFormation(
             try
             {
                 await dashboard.SetStateAsync(FormingState, "forming").ConfigureAwait(false);
-                var start = time.GetTimestamp();
+                var start = time.GetUtcNow();
                 await CheckAnnouncedAddressAsync(cancellationToken).ConfigureAwait(false);
                 if (await TryFormAsync(cancellationToken).ConfigureAwait(false))
                 {
-                    HostingLog.Formed(logger, plan.Name, time.GetElapsedTime(start).TotalSeconds);
-                    return;
+                    HostingLog.Formed(logger, plan.Name, (time.GetUtcNow() - start).TotalSeconds);
+                    return start;
                 }
             }
             catch (RedisException exception)

@@ -3,6 +3,7 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Control.Telemetry.Failovers;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
@@ -14,6 +15,7 @@ internal sealed class TopologyWatcher(
     TopologyObserver observer,
     DashboardUpdater dashboard,
     MasterTracker masterTracker,
+    FailoverMonitor failovers,
     ResourceNotificationService notifications,
     ILogger logger,
     TimeProvider time) : IDisposable
@@ -30,7 +32,6 @@ internal sealed class TopologyWatcher(
     private readonly SemaphoreSlim _publishLock = new(1, 1);
     private readonly RepairSchedule _repairs = new(plan.Resource, time);
     private readonly HealthChangeTracker _healthChanges = new();
-    private readonly FailoverHistory _failovers = new(time);
     private string? _lastPollError;
     private string? _lastRepairError;
 
@@ -107,7 +108,7 @@ internal sealed class TopologyWatcher(
             var now = observer.Description!;
             masterTracker.Save();
             LogChanges(now);
-            await dashboard.ShowAsync(now, observer.Statistics, _failovers.Last).ConfigureAwait(false);
+            await dashboard.ShowAsync(now, observer.Statistics, failovers.LastDescription).ConfigureAwait(false);
             if (await NodeStates.HaveAllExitedAsync(notifications, plan, now, cancellationToken).ConfigureAwait(false))
             {
                 await dashboard.SetStoppedAsync().ConfigureAwait(false);
@@ -131,19 +132,10 @@ internal sealed class TopologyWatcher(
 
     private void LogChanges(TopologyDescription now)
     {
-        // Masters are missing during a failover. That is logged as a health problem rather than as a change of master.
-        var masters = NodeStatus.FormatMasters(plan.Resource, now, dashboard.Names, plan.Membership.IsRetired);
-        var membership = plan.Membership;
-        if (membership.Resize is { Shards: not null })
+        if (plan.Membership.Resize is { Shards: not null })
         {
-            // Adding or removing a shard isn't a failover, and open slots aren't a problem while they're being moved.
-            _failovers.Reset();
+            // Open slots aren't a problem while they're being moved.
             return;
-        }
-
-        if (_failovers.Observe(masters, areComplete: now.Masters.Count >= membership.Masters) is { } before)
-        {
-            HostingLog.MastersChanged(logger, plan.Name, masters, before);
         }
 
         switch (_healthChanges.Observe(now))

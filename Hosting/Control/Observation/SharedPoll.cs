@@ -16,6 +16,9 @@ internal sealed class SharedPoll<T>(Func<Task<T>> query, TimeProvider time, Func
     private long _startedCount;
     private long _publishedCount;
 
+    /// <summary>Gets a callback that receives each published result and the duration of its query. Calls are serialized.</summary>
+    public Action<T, TimeSpan>? Published { get; init; }
+
     /// <summary>Gets the latest result, or null if there is none yet.</summary>
     public T? Latest => _latest;
 
@@ -65,6 +68,7 @@ internal sealed class SharedPoll<T>(Func<Task<T>> query, TimeProvider time, Func
                 if (number > _publishedCount)
                 {
                     (_latest, _publishedCount) = (record is null ? result : record(result), number);
+                    Published?.Invoke(_latest, time.GetElapsedTime(_pendingSince[number]));
                     var published = _published;
                     _published = new(TaskCreationOptions.RunContinuationsAsynchronously);
                     published.SetResult();

@@ -48,7 +48,7 @@ internal sealed class TopologyObserver : IAsyncDisposable
         Func<IReadOnlyList<TopologyNode>> getDataNodes, Func<TopologyDescription, TopologyDescription> record, TimeProvider time)
     {
         (_getDataNodes, _time) = (getDataNodes, time);
-        _description = new(DescribeAsync, time, record);
+        _description = new(DescribeAsync, time, record) { Published = (description, duration) => Published?.Invoke(description, duration) };
         _statistics = new(ReadStatisticsAsync, time);
     }
 
@@ -57,6 +57,9 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     /// <summary>Gets or sets a function that acts on each description before it's published, and can add problems to it.</summary>
     public Func<TopologyDescription, Task<TopologyDescription>> Inspect { get; set; } = Task.FromResult;
+
+    /// <inheritdoc cref="SharedPoll{T}.Published"/>
+    public Action<TopologyDescription, TimeSpan>? Published { get; init; }
 
     /// <summary>Gets the latest description, or null before the first poll, which the watcher makes once the topology is formed.</summary>
     public TopologyDescription? Description => _description.Latest;

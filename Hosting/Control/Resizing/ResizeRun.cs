@@ -3,6 +3,7 @@ using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
 
@@ -34,6 +35,9 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
     /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
+
+    /// <summary>Gets or sets the trace that gets a span for each step.</summary>
+    public OperationTrace? Trace { get; set; }
 
     private IRedisNodeResource[] Leaving => [.. plan.Members.Where(node => _leaving.Contains(node.Name))];
 
@@ -82,6 +86,12 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
     }
 
+    private void BeginStep(string step)
+    {
+        _membership.ResizeStep = step;
+        Trace?.BeginStep(step);
+    }
+
     /// <summary>Records the unplanned failovers since the previous check. A Raft group loses nothing when its leader changes.</summary>
     private async Task DetectFailoversAsync(CancellationToken cancellationToken)
     {
@@ -108,7 +118,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
         // Removed nodes must not keep running or stay in the other nodes' lists, so these steps can't be canceled.
         await StopNodesAsync().ConfigureAwait(false);
-        _membership.ResizeStep = "updating the node lists";
+        BeginStep("updating the node lists");
         await controller.ChangeAsync<IResizableAdministrator>(
             administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None).ConfigureAwait(false);
     }
@@ -116,7 +126,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     private async Task StartNodesAsync(CancellationToken cancellationToken)
     {
         IRedisNodeResource[] nodes = [.. plan.Nodes.Where(node => resize.Joining.Contains(node.Name)).Except(plan.Members)];
-        _membership.ResizeStep = $"starting {string.Join(", ", resize.Joining)}";
+        BeginStep(resize.Joining.Count > 0 ? $"starting {string.Join(", ", resize.Joining)}" : "checking the nodes");
         var failure = await NodeStep.Start.RunAsync(services, nodes, cancellationToken).ConfigureAwait(false);
         var failed = Array.FindAll(nodes, node => !NodeStates.IsRunning(services.GetState(node.Name)?.State?.Text));
         if (failed is [var first, ..])
@@ -138,6 +148,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
         // Resharding creates masters, and reports the failovers that happen meanwhile.
         _expected = null;
+        BeginStep("moving slots");
         try
         {
             await controller.ChangeAsync<IClusterAdministrator>(
@@ -172,7 +183,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
 
         // A node that persists its role starts without one. Other nodes start as replicas.
-        _membership.ResizeStep = $"copying the data to {string.Join(", ", resize.Joining)}";
+        BeginStep($"copying the data to {string.Join(", ", resize.Joining)}");
         await (plan.Resource.PersistsRoles
             ? controller.ChangeAsync<ITopologyAdministrator>(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
             : Task.CompletedTask).ConfigureAwait(false);
@@ -199,7 +210,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
             {
                 var successor = new ResizeRules(plan, observed, controller.GetEndpoint).FindSuccessor(node.Name, resize.Leaving)
                     ?? throw new RedisAdministrationException($"No synchronized replica can take over from {node.Name}.");
-                _membership.ResizeStep = $"failing over to {successor}";
+                BeginStep($"failing over to {successor}");
                 _expected = observed with { Masters = [.. observed.Masters, controller.GetEndpoint(successor)] };
                 await controller.FailOverAsync(successor, cancellationToken).ConfigureAwait(false);
                 await WaitForClientsAsync(cancellationToken).ConfigureAwait(false);
@@ -209,7 +220,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
     private async Task RemoveAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        _membership.ResizeStep = $"removing {node.Name}";
+        BeginStep($"removing {node.Name}");
         await controller.RemoveMemberAsync(node.Name, cancellationToken).ConfigureAwait(false);
         await controller.Faults.HealAsync(node.Name).ConfigureAwait(false);
         await controller.ClearFaultsAsync(node).ConfigureAwait(false);
@@ -217,7 +228,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
     private Task WaitForClientsAsync(CancellationToken cancellationToken)
     {
-        _membership.ResizeStep = "waiting for clients to switch";
+        BeginStep("waiting for clients to switch");
         return Task.Delay(RedirectTime, _time, cancellationToken);
     }
 

@@ -115,6 +115,8 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
             try
             {
                 await controller.WaitUntilFormedAsync(either.Token).ConfigureAwait(false);
+                run.Trace = controller.Telemetry.BeginOperation($"resize: {ResizeText.Describe(resize)}");
+                run.Trace.Error = "The resize didn't complete. The topology's console log has the reason.";
                 HostingLog.Resizing(controller.Logger, plan.Name, ResizeText.Describe(resize));
 
                 // Save the resize before anything changes, so that the next run continues it.
@@ -126,11 +128,13 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
                     await Task.Delay(RetryDelay, services.Time, either.Token).ConfigureAwait(false);
                 }
 
+                run.Trace.Error = null;
                 HostingLog.Resized(controller.Logger, plan.Name);
             }
             finally
             {
                 await (IsShuttingDown ? Task.CompletedTask : FinishAsync(run)).ConfigureAwait(false);
+                run.Trace?.Dispose();
 
                 // Release the lease before the result is reported, so that the caller can start a drill at once.
                 lease.Dispose();
@@ -164,6 +168,7 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
         {
             var error = controller.ReplaceAddresses(failure.Message);
             HostingLog.NotResized(controller.Logger, plan.Name, error);
+            run.Trace?.BeginStep("waiting to retry");
             Membership.ResizeStep = $"waiting to retry: {error}";
             return error;
         }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RedisLib;
 
 namespace RedisTopologies.Hosting.Control.Statistics;
@@ -22,18 +21,15 @@ internal sealed record NodeStatistics(long Keys, long Memory, long Operations, l
     {
         var isReplica = info.GetValueOrDefault("role") == "slave";
         return new NodeStatistics(
-            info.GetKeyCounts().Sum(database => database.Keys),
-            GetNumber(info, "used_memory"),
-            GetNumber(info, "instantaneous_ops_per_sec"),
-            GetNumber(info, isReplica ? "slave_repl_offset" : "master_repl_offset"),
+            info.GetDatabaseCounts("keys").Sum(database => database.Count),
+            info.GetNumber("used_memory"),
+            info.GetNumber("instantaneous_ops_per_sec"),
+            info.GetNumber(isReplica ? "slave_repl_offset" : "master_repl_offset"),
             isReplica && RedisEndpoint.TryParse(
                 $"{info.GetValueOrDefault("master_host")}:{info.GetValueOrDefault("master_port")}", out var master) ? master : null)
         {
-            CachingClients = GetNumber(info, "tracking_clients"),
-            CachedKeys = GetNumber(info, "tracking_total_keys"),
+            CachingClients = info.GetNumber("tracking_clients"),
+            CachedKeys = info.GetNumber("tracking_total_keys"),
         };
     }
-
-    private static long GetNumber(IReadOnlyDictionary<string, string> info, string field) =>
-        long.TryParse(info.GetValueOrDefault(field), CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

@@ -14,11 +14,21 @@ internal static class ReplyFields
         .Where(parts => parts.Length == 2)
         .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
 
-    /// <summary>Returns the number of keys in each database, from <c>INFO</c> fields such as <c>db0:keys=12,expires=0</c>.</summary>
+    /// <summary>Parses the value of an <c>INFO</c> field that is a list, such as <c>calls=2,usec=15</c>.</summary>
+    public static IReadOnlyDictionary<string, string> ParseList(string value) => value.Split(',')
+        .Select(item => item.Split('=', 2))
+        .Where(parts => parts.Length == 2)
+        .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
+
+    /// <summary>Returns the value of a numeric field, or 0 if the field is missing.</summary>
+    public static long GetNumber(this IReadOnlyDictionary<string, string> fields, string name) =>
+        long.TryParse(fields.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    /// <summary>Returns one count for each database, from <c>INFO</c> fields such as <c>db0:keys=12,expires=0</c>.</summary>
     /// <remarks>In Redis 8, other fields also start with the name of a database, such as <c>db0_distrib_strings_sizes</c>.</remarks>
-    public static IEnumerable<(string Database, long Keys)> GetKeyCounts(this IReadOnlyDictionary<string, string> info) =>
+    public static IEnumerable<(string Database, long Count)> GetDatabaseCounts(this IReadOnlyDictionary<string, string> info, string name) =>
         info.Where(field => field.Key is ['d', 'b', ..] && field.Value.StartsWith("keys=", StringComparison.Ordinal))
-            .Select(field => (field.Key[2..], long.Parse(field.Value.Split('=', ',')[1], CultureInfo.InvariantCulture)));
+            .Select(field => (field.Key[2..], ParseList(field.Value).GetNumber(name)));
 
     /// <summary>Converts a map reply into a dictionary. RESP2 sends maps as flat arrays.</summary>
     public static IReadOnlyDictionary<string, string> ParseMap(RespValue reply) =>

@@ -42,9 +42,15 @@ internal static class NodeSignals
             return null;
         }
 
+        var start = topology.Services.Time.GetUtcNow();
         var error = node is RedisNodeContainerResource
             ? await Task.Run(() => SendToContainer(id, signal)).ConfigureAwait(false)
             : SendToProcess(int.Parse(id, CultureInfo.InvariantCulture), signal);
+        if (error is null && signal != NodeSignal.Resume)
+        {
+            topology.Controller.RecordFault(node.Name, signal == NodeSignal.Kill ? "was killed" : "was paused", start);
+        }
+
         return error is null ? null : $"{node.Name}: {error}";
     }
 

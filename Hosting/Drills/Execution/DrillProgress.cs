@@ -20,7 +20,14 @@ internal sealed class DrillProgress(ReportBuilder builder, DrillClock clock, Act
 
     public DrillReport Report => Complete(_report) with { Outcome = DrillOutcome.Running, Summary = _step };
 
-    public void Begin(string step) => announce(_step = step);
+    /// <summary>Gets or sets a callback that receives the description of each step.</summary>
+    public Action<string>? StepBegan { get; set; }
+
+    public void Begin(string step)
+    {
+        StepBegan?.Invoke(step.TrimEnd('.'));
+        announce(_step = step);
+    }
 
     /// <summary>Sets the report's coverage, and announces the sentences that are new under a heading.</summary>
     public void ShowCoverage(string heading, string[] sentences)

@@ -44,7 +44,7 @@ internal sealed class DurableKeys(DrillServers servers)
     {
         List<(byte[] Key, bool IsVolatile)> keys = [];
         var info = await servers.GetInfoAsync(servers.Primaries[0], cancellationToken).ConfigureAwait(false);
-        foreach (var (database, _) in info.GetKeyCounts())
+        foreach (var (database, _) in info.GetDatabaseCounts("keys"))
         {
             for (string? cursor = null; cursor != "0" && keys.Count < MaxSampledKeys;)
             {

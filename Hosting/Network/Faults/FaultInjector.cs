@@ -29,6 +29,9 @@ internal sealed class FaultInjector(
     private volatile IReadOnlyList<ActiveFault> _active = [];
     private IDisposable[] _holds = [];
 
+    /// <summary>Gets a callback that is invoked for each fault, just before the fault is logged and takes effect.</summary>
+    public Action<NetworkFault>? Injected { get; init; }
+
     /// <summary>Gets the faults that are in effect, oldest first.</summary>
     public IReadOnlyList<ActiveFault> Active => _active;
 
@@ -62,6 +65,7 @@ internal sealed class FaultInjector(
                 await available.IdentifyCallersAsync(cancellationToken).ConfigureAwait(false);
                 await verify(fault, cancellationToken).ConfigureAwait(false);
                 _active = [.. _active, injected];
+                Injected?.Invoke(fault);
                 HostingLog.FaultInjected(logger, plan.Name, fault.Description);
             },
             cancellationToken).ConfigureAwait(false);

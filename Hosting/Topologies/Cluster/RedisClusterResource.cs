@@ -3,6 +3,7 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
@@ -38,6 +39,14 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
     internal override bool IsResizable => masters > 1;
 
     internal override TimeSpan? FailureDetectionTime => Settings.ClusterNodeTimeout;
+
+    internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
+    [
+        new($"detection: no reply for {(long)Settings.ClusterNodeTimeout.TotalMilliseconds} ms", "as failing", "FAIL message received"),
+        FailoverPhase.CatchUp("manual failover can start"),
+        new("election delay", "Starting a failover election"),
+        new("election: the other primaries vote", "Failover election won"),
+    ];
 
     internal override NodeSwitch? PromotionSetting =>
         NodeSwitch.Create(Settings, "cluster-replica-no-failover", closed: "yes", defaultValue: "no");

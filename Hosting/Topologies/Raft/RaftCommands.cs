@@ -79,6 +79,7 @@ internal static class RaftCommands
         }
 
         await controller.ShowPartitionedAsync(node, isPartitioned: true).ConfigureAwait(false);
+        controller.RecordFault(node.Name, "was partitioned");
         return CommandResults.Success($"{node.Name} is partitioned from its peers");
     }
 

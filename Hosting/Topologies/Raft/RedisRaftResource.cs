@@ -45,6 +45,13 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     FailoverCommand ICustomCommands.Failover { get; } =
         new("transfer-leader", "Transfer leader", "follows the new leader", "No writes are lost.");
 
+    internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
+    [
+        new("detection: the election timeout expires", "role is PreCandidate"),
+        FailoverPhase.CatchUp("role is Candidate"),
+        new("election: a majority votes", "role is Leader"),
+    ];
+
     internal override string BusEndpointName => "raft";
 
     /// <summary>

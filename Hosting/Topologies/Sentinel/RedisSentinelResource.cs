@@ -3,6 +3,7 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
@@ -40,6 +41,16 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     internal override bool DemotesSecondMaster => true;
 
     internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
+
+    internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
+    [
+        new($"detection: no reply for {(long)Settings.DownAfter.TotalMilliseconds} ms", "+sdown master"),
+        new("quorum: the sentinels agree", "+odown master"),
+        FailoverPhase.CatchUp("+try-failover"),
+        new("election of the leading sentinel", "+elected-leader"),
+        new("selection of a replica", "+selected-slave"),
+        new("announcement to clients", "+switch-master") { FollowsPromotion = true },
+    ];
 
     internal override NodeSwitch? PromotionSetting =>
         NodeSwitch.Create(Settings, "replica-priority", closed: "0", defaultValue: "100");

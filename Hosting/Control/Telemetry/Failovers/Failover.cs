@@ -1,0 +1,81 @@
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
+
+namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
+
+/// <summary>Collects what is known about a failure of a primary, or a request to replace one, until its outcome is known.</summary>
+internal sealed class Failover(TopologyTrace trace)
+{
+    public TopologyTrace Trace => trace;
+
+    /// <summary>Gets or sets the name of the old primary. It's null while the administrator chooses a shard for a request.</summary>
+    public string? OldPrimary { get; set; }
+
+    /// <summary>Gets or sets the name of the promoted replica, or null if none has been promoted.</summary>
+    public string? NewPrimary { get; set; }
+
+    public PrimaryFailure? Failure { get; set; }
+
+    public PromotionRequest? Request { get; set; }
+
+    /// <summary>Gets or sets the time of the promotion or, if there was none, of the poll that found the old primary serving.</summary>
+    public TimeRange Outcome { get; set; }
+
+    /// <summary>Gets or sets the end of the poll after which the outcome was reported.</summary>
+    public DateTimeOffset ReportedAt { get; set; }
+
+    /// <summary>Gets the earliest time at which the failover can have begun.</summary>
+    public DateTimeOffset Earliest => new[] { Failure?.Time.Earliest, Request?.Start }.Min() ?? Outcome.Earliest;
+
+    /// <summary>Gets or sets the number of bytes that the promoted replica is known to have lacked, or null if that's unknown.</summary>
+    public long? MinLag { get; set; }
+
+    /// <summary>Gets the nodes that have yet to follow the new primary.</summary>
+    public HashSet<string> Followers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Gets a value indicating whether there is evidence of an event, so that the trace will be exported. A missed poll isn't evidence,
+    /// because a healthy node can miss one on a busy machine.
+    /// </summary>
+    public bool IsConfirmed => NewPrimary is not null || Request is not null || Failure is { IsConfirmed: true };
+}
+
+/// <summary>Describes how a primary failed.</summary>
+/// <param name="Cause">The phrase that follows the name of the node, such as <c>was killed</c>.</param>
+/// <param name="Time">The time of the failure.</param>
+internal sealed record PrimaryFailure(string Cause, TimeRange Time)
+{
+    /// <summary>Gets a value indicating whether the AppHost injected the failure. Otherwise, polling found it.</summary>
+    public bool IsInjected { get; init; }
+
+    public bool IsConfirmed { get; init; }
+}
+
+/// <summary>Specifies why the AppHost promotes a replica.</summary>
+internal enum PromotionReason
+{
+    Planned,
+    Forced,
+
+    /// <summary>The wait that <c>WithAvailabilityAfter</c> sets is over.</summary>
+    WaitExpired,
+
+    /// <summary>The primary is about to restart without its data.</summary>
+    DataLost,
+}
+
+/// <summary>Describes a promotion that the AppHost performs.</summary>
+internal sealed record PromotionRequest(PromotionReason Reason, DateTimeOffset Start)
+{
+    /// <summary>Gets the time at which the request completed or failed, or null if it's in progress.</summary>
+    public DateTimeOffset? End { get; init; }
+
+    /// <summary>Gets the name of the promoted replica, or null unless the request has succeeded.</summary>
+    public string? Promoted { get; init; }
+
+    public bool IsLossless { get; init; }
+}
+
+/// <summary>Reports the outcome of a failover, or that a node has begun to follow the new primary.</summary>
+/// <param name="Failover">The failover, which no longer changes apart from its followers.</param>
+/// <param name="Follower">The name of the node and the time at which it followed, or null to report the outcome.</param>
+internal sealed record FailoverUpdate(Failover Failover, (string Node, TimeRange Time)? Follower = null);

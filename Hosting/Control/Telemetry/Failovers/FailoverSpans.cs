@@ -1,0 +1,167 @@
+using System.Globalization;
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
+using RedisTopologies.Hosting.Model;
+
+namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
+
+/// <summary>Builds the spans of a failover from what polling found and what the servers logged. This class is pure.</summary>
+/// <param name="failover">The failover.</param>
+/// <param name="log">The console logs of the nodes.</param>
+internal sealed class FailoverSpans(Failover failover, ServerLog log)
+{
+    /// <summary>The attribute that says where the end time of a span comes from.</summary>
+    public const string SourceAttribute = "redis.time.source";
+
+    public const string ServerSource = "server";
+    private const string AppHostSource = "apphost";
+    private const string PollingSource = "polling";
+
+    // The messages of Redis, Valkey and RaftNode.
+    private static readonly string[] LinkLost = ["Connection with master lost", "Connection with primary lost", "The link to master "];
+    private static readonly string[] Promoted = ["Setting secondary replication ID", "MASTER MODE enabled", "this node's role is Leader"];
+    private static readonly string[] FullSync = ["REPLICA sync: Finished with success"];
+    private static readonly string[] Following =
+    [
+        .. FullSync, "Successful partial resynchronization",
+        .. Enumerable.Range(1, 9).Select(digit => $"role is Follower, and the leader is {digit}"),
+    ];
+
+    /// <summary>Gets the time at which the new primary logged its promotion, or null if it didn't within the range that polling found.</summary>
+    public DateTimeOffset? LoggedPromotion { get; } = failover.NewPrimary is { } node ? log.Find(node, failover.Outcome, Promoted) : null;
+
+    /// <summary>Gets the log, unless it lacks the promotion. The log is then incomplete, or the servers' clock is wrong.</summary>
+    private ServerLog TrustedLog => LoggedPromotion is null ? ServerLog.Empty : log;
+
+    private DateTimeOffset Promotion => LoggedPromotion ?? failover.Outcome.Latest;
+
+    /// <summary>Gets the failure that led to the failover. A poll that was missed during a planned failover isn't one.</summary>
+    private PrimaryFailure? Failure => failover is { Request: { } request, Failure: { IsConfirmed: false } missed }
+        && missed.Time.Latest > request.Start ? null : failover.Failure;
+
+    private bool IsPlanned => Failure is null && failover.Request is { Reason: PromotionReason.Planned };
+
+    private string Cause => string.Join(", and ", new[]
+    {
+        Failure is null ? null : $"{failover.OldPrimary} {Failure.Cause}",
+        failover.Request?.Reason switch
+        {
+            PromotionReason.Planned => IsPlanned ? "planned" : "an operator requested a failover",
+            PromotionReason.Forced => "an operator forced a failover",
+            PromotionReason.WaitExpired => "the WithAvailabilityAfter wait expired",
+            PromotionReason.DataLost => "the primary restarted without its data",
+            _ => Failure is null ? "started by the servers or by another client" : null,
+        },
+    }.OfType<string>());
+
+    /// <summary>Returns the root span, followed by the spans of the phases.</summary>
+    /// <param name="phases">The phases that the topology can have.</param>
+    /// <param name="isSynchronous">Whether the topology can only promote a node that has every acknowledged write.</param>
+    public IReadOnlyList<TraceSpan> Build(IReadOnlyList<FailoverPhase> phases, bool isSynchronous)
+    {
+        var (start, source) = FindStart();
+        var isLossless = isSynchronous || (failover.Request is { IsLossless: true } request && request.Promoted == failover.NewPrimary);
+        var attributes = new Dictionary<string, object?>(StringComparer.Ordinal)
+        {
+            ["redis.failover.cause"] = Cause,
+            ["redis.failover.old_primary"] = failover.OldPrimary,
+            ["redis.failover.start.source"] = source,
+            ["redis.failover.start.latest"] = source == PollingSource ? Failure?.Time.Latest ?? Promotion : null,
+        };
+        if (failover.NewPrimary is null)
+        {
+            var (name, error) = Failure is null
+                ? ("failed failover", "No replica was promoted. The result of the command has the reason.")
+                : ($"outage: {failover.OldPrimary} {Failure.Cause}", null);
+            attributes[SourceAttribute] = PollingSource;
+            return [new(name, start, failover.Outcome.Latest) { Attributes = attributes, Error = error }];
+        }
+
+        attributes["redis.failover.new_primary"] = failover.NewPrimary;
+        attributes["redis.failover.planned"] = IsPlanned;
+        attributes["redis.failover.promoted_at"] = Promotion;
+        attributes["redis.failover.lag_bytes"] = isLossless ? 0L : null;
+        attributes["redis.failover.min_lag_bytes"] = isLossless ? null : failover.MinLag;
+        var spans = BuildPhases(phases, start);
+        var title = IsPlanned ? $"planned failover to {failover.NewPrimary}"
+            : Failure is null ? $"failover to {failover.NewPrimary}"
+            : $"failover to {failover.NewPrimary}: {failover.OldPrimary} {Failure.Cause}";
+        return [new(title, start, spans[^1].End) { Attributes = attributes }, .. spans];
+    }
+
+    /// <summary>Returns the span of a node that has begun to follow the new primary.</summary>
+    /// <param name="node">The name of the node.</param>
+    /// <param name="time">The time at which it began to follow, according to polling.</param>
+    /// <param name="started">The time at which its process started, or null.</param>
+    public TraceSpan BuildFollower(string node, TimeRange time, DateTimeOffset? started)
+    {
+        // A node can be synchronized for a while before it's healthy, so search from the start of the span.
+        var start = started > Promotion && started < time.Latest ? started.Value : Promotion;
+        var range = time with { Earliest = start };
+        var end = TrustedLog.Find(node, range, Following);
+        var isFull = TrustedLog.Find(node, range, FullSync) is not null;
+        var name = node == failover.OldPrimary ? $"rejoin: {node} becomes a replica" : $"replication: {node} follows {failover.NewPrimary}";
+        return CreateSpan(isFull ? $"{name} (full resynchronization)" : name, start, end, time, node);
+    }
+
+    private (DateTimeOffset Time, string Source) FindStart()
+    {
+        if (Failure is not { } failure)
+        {
+            return failover.Request is { } request ? (request.Start, AppHostSource) : (failover.Outcome.Earliest, PollingSource);
+        }
+
+        return TrustedLog.Find(node: null, failure.Time, LinkLost) is { } lost && lost <= Promotion ? (lost, ServerSource)
+            : (failure.Time.Earliest, failure.IsInjected ? AppHostSource : PollingSource);
+    }
+
+    private List<TraceSpan> BuildPhases(IReadOnlyList<FailoverPhase> phases, DateTimeOffset start)
+    {
+        List<TraceSpan> spans = [];
+        DateTimeOffset GetCursor() => spans is [.., var last] ? last.End : start;
+        void AddLogged(IEnumerable<FailoverPhase> selected, DateTimeOffset limit)
+        {
+            foreach (var phase in selected)
+            {
+                if (TrustedLog.Find(node: null, new(GetCursor(), limit), phase.Messages) is { } end)
+                {
+                    spans.Add(CreateSpan(phase.Name, GetCursor(), end < limit ? end : limit, ServerSource));
+                }
+            }
+        }
+
+        if (Failure is not null && failover.Request is { } request && request.Start < Promotion)
+        {
+            var awaited = request.Reason is PromotionReason.Planned or PromotionReason.Forced ? "an operator" : failover.OldPrimary;
+            spans.Add(CreateSpan($"waiting for {awaited}", start, request.Start, AppHostSource));
+        }
+
+        AddLogged(phases.Where(phase => !phase.FollowsPromotion && (IsPlanned || !phase.IsPlannedOnly)), Promotion);
+        spans.Add(CreateSpan($"promotion of {failover.NewPrimary}", GetCursor(), LoggedPromotion, failover.Outcome, failover.NewPrimary));
+        AddLogged(phases.Where(phase => phase.FollowsPromotion), failover.ReportedAt);
+        return spans;
+    }
+
+    /// <summary>Creates a span that ends at a logged time or, if there is none, at the end of the range that polling found.</summary>
+    private static TraceSpan CreateSpan(string name, DateTimeOffset start, DateTimeOffset? logged, TimeRange polled, string? node)
+    {
+        var earliest = polled.Earliest > start ? polled.Earliest : start;
+        var bound = Math.Ceiling(Math.Max(0, (polled.Latest - earliest).TotalMilliseconds));
+        var span = logged is { } end
+            ? CreateSpan(name, start, end, ServerSource)
+            : CreateSpan(string.Create(CultureInfo.InvariantCulture, $"{name} (up to {bound} ms earlier)"), start, polled.Latest, PollingSource);
+        return span with
+        {
+            Attributes = new Dictionary<string, object?>(span.Attributes, StringComparer.Ordinal)
+            {
+                ["redis.node"] = node,
+                ["redis.time.earliest"] = logged is null ? earliest : null,
+            },
+        };
+    }
+
+    private static TraceSpan CreateSpan(string name, DateTimeOffset start, DateTimeOffset end, string source) =>
+        new(name, start, end > start ? end : start)
+        {
+            Attributes = new Dictionary<string, object?>(StringComparer.Ordinal) { [SourceAttribute] = source },
+        };
+}

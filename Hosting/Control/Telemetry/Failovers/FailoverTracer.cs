@@ -1,0 +1,96 @@
+using System.Threading.Channels;
+using RedisTopologies.Hosting.Planning;
+
+namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
+
+/// <summary>Reads the nodes' console logs after a failover, and records its spans. The logs aren't followed at any other time.</summary>
+internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services)
+{
+    /// <summary>The maximum number of updates that can wait. Further ones are dropped.</summary>
+    private const int MaxUpdates = 256;
+
+    /// <summary>The number of times that the logs are read if they lack the promotion. A container's log arrives with a delay.</summary>
+    private const int MaxReads = 3;
+
+    private static readonly TimeSpan ReadDelay = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time after a promotion in which a node that follows gets a span. A later one would dwarf the other spans.</summary>
+    private static readonly TimeSpan FollowerLimit = TimeSpan.FromMinutes(1);
+
+    private readonly Channel<FailoverUpdate> _updates =
+        Channel.CreateBounded<FailoverUpdate>(new BoundedChannelOptions(MaxUpdates) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    public void Add(FailoverUpdate update)
+    {
+        if (update.Failover.Trace.Id is not null && !(update.Follower?.Time.Earliest - update.Failover.Outcome.Latest > FollowerLimit))
+        {
+            _updates.Writer.TryWrite(update);
+        }
+    }
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await foreach (var (failover, follower) in _updates.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (follower is var (node, time))
+            {
+                var spans = await ReadAsync(failover, [node, failover.NewPrimary!], cancellationToken).ConfigureAwait(false);
+                var started = services.GetState(node)?.StartTimeStamp?.ToUniversalTime();
+                failover.Trace.AddChild(spans.BuildFollower(node, time, started));
+            }
+            else
+            {
+                await TraceOutcomeAsync(failover, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task TraceOutcomeAsync(Failover failover, CancellationToken cancellationToken)
+    {
+        var builder = await ReadAsync(failover, [.. plan.Members.Select(node => node.Name)], cancellationToken).ConfigureAwait(false);
+        var spans = builder.Build(plan.Resource.FailoverPhases, isSynchronous: plan.Resource.VotesOnMembership);
+        failover.Trace.Complete(spans[0]);
+        foreach (var phase in spans.Skip(1))
+        {
+            failover.Trace.AddChild(phase);
+        }
+    }
+
+    private async Task<FailoverSpans> ReadAsync(Failover failover, string[] nodes, CancellationToken cancellationToken)
+    {
+        var spans = new FailoverSpans(failover, ServerLog.Empty);
+        for (var reads = 0; reads < MaxReads && failover.NewPrimary is not null && spans.LoggedPromotion is null; reads++)
+        {
+            await Task.Delay(reads * ReadDelay, services.Time, cancellationToken).ConfigureAwait(false);
+            var logs = await Task.WhenAll(nodes.Select(node => ReadLogAsync(node, failover.Earliest, cancellationToken)))
+                .ConfigureAwait(false);
+            spans = new(failover, new(logs.SelectMany(entries => entries)));
+        }
+
+        return spans;
+    }
+
+    private async Task<List<ServerLog.Entry>> ReadLogAsync(string node, DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        List<ServerLog.Entry> entries = [];
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ReadTimeout);
+        try
+        {
+            var log = services.ResourceLoggers.GetAllAsync(plan.Nodes.First(one => one.Name == node));
+            await foreach (var lines in log.WithCancellation(timeout.Token).ConfigureAwait(false))
+            {
+                entries.AddRange(lines.Select(line => ServerLog.Parse(node, line.Content)).OfType<ServerLog.Entry>()
+                    .Where(entry => entry.Time >= since - ServerLog.Tolerance));
+            }
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Aspire doesn't document how reading a log can fail. Without the log, the spans have the times that polling found.
+        }
+
+        return entries;
+    }
+}

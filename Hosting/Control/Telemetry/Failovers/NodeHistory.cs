@@ -1,0 +1,37 @@
+using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Telemetry.Tracing;
+
+namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
+
+/// <summary>Records between which polls a node last changed its role or its primary.</summary>
+internal sealed record NodeHistory
+{
+    /// <summary>Gets the name of the last node that this node was seen to replicate.</summary>
+    public string? Follows { get; private init; }
+
+    /// <summary>Gets the time at which the node changed from a replica to a primary, or null if it hasn't.</summary>
+    public TimeRange? Promotion { get; private init; }
+
+    /// <summary>Gets the time at which the node last became a healthy replica, or changed its primary.</summary>
+    public TimeRange Link { get; private init; }
+
+    private DateTimeOffset? LastSeenAsReplica { get; init; }
+
+    private (string? HealthyLink, DateTimeOffset? Time) LastPoll { get; init; }
+
+    public NodeHistory Update(NodeSample node, TimeRange poll)
+    {
+        var link = node.IsHealthy ? node.Follows : null;
+        var updated = this with
+        {
+            Link = link == LastPoll.HealthyLink ? Link : poll with { Earliest = LastPoll.Time ?? poll.Earliest },
+            LastPoll = (link, poll.Earliest),
+        };
+        return node.Role switch
+        {
+            NodeRole.Replica => updated with { Follows = node.Follows ?? Follows, LastSeenAsReplica = poll.Earliest, Promotion = null },
+            NodeRole.Master when Promotion is null && LastSeenAsReplica is { } before => updated with { Promotion = new(before, poll.Latest) },
+            _ => updated,
+        };
+    }
+}

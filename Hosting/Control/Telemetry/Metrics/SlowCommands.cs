@@ -1,0 +1,43 @@
+using System.Collections.Frozen;
+using RedisLib;
+using RedisLib.Resp;
+
+namespace RedisTopologies.Hosting.Control.Telemetry.Metrics;
+
+/// <summary>Finds the new entries in a node's slow log. It returns only command names and durations, and never arguments.</summary>
+internal sealed class SlowCommands
+{
+    /// <summary>The maximum number of entries that one poll reads. Older entries are skipped.</summary>
+    private const int MaxEntries = 16;
+
+    /// <summary>The commands of health checks, polling and replication. On a busy machine, these are often slow for no other reason.</summary>
+    private static readonly FrozenSet<string> Monitoring =
+    [
+        "auth", "client", "cluster", "config", "echo", "hello", "info", "ping", "psync", "replconf", "role", "sentinel", "slowlog",
+        "raft.info",
+    ];
+
+    private (string? RunId, long Id) _last;
+
+    public static RedisCommand Query { get; } = RedisCommand.Create("SLOWLOG", "GET", MaxEntries);
+
+    /// <summary>Returns the entries that weren't in an earlier reply, oldest first.</summary>
+    /// <param name="reply">The reply to <see cref="Query"/>.</param>
+    /// <param name="info">The fields of the node's <c>INFO</c> reply, including its command statistics.</param>
+    public IReadOnlyList<(string Command, TimeSpan Duration)> Read(RespValue reply, IReadOnlyDictionary<string, string> info)
+    {
+        var runId = info.GetValueOrDefault("run_id");
+        var known = runId == _last.RunId ? _last.Id : -1;
+        var entries = reply.AsArray().Select(entry => entry.AsArray()).Where(entry => entry[0].AsInt64() > known).Reverse().ToList();
+        _last = (runId, entries is [.., var newest] ? newest[0].AsInt64() : known);
+
+        // Report only a name that the statistics also have. The name of a renamed command is a secret.
+        return
+        [
+            .. from entry in entries
+               let name = entry[3].AsArray()[0].AsString().ToLowerInvariant()
+               where !Monitoring.Contains(name) && info.Keys.Any(field => field.Split('|')[0] == $"cmdstat_{name}")
+               select (name.ToUpperInvariant(), TimeSpan.FromMicroseconds(entry[2].AsInt64())),
+        ];
+    }
+}

@@ -1,0 +1,17 @@
+namespace RedisTopologies.Hosting.Model;
+
+/// <summary>Describes a phase of a failover, which ends when any server logs a certain message.</summary>
+/// <param name="Name">The name of the phase's span.</param>
+/// <param name="Messages">The texts that end the phase if a log line contains one of them.</param>
+internal sealed record FailoverPhase(string Name, params string[] Messages)
+{
+    /// <summary>Gets a value indicating whether the phase occurs only in a planned failover.</summary>
+    public bool IsPlannedOnly { get; init; }
+
+    /// <summary>Gets a value indicating whether the phase follows the promotion instead of preceding it.</summary>
+    public bool FollowsPromotion { get; init; }
+
+    /// <summary>Creates the first phase of a planned failover, in which the primary pauses writes until a replica has them all.</summary>
+    public static FailoverPhase CatchUp(params string[] messages) =>
+        new("catch-up: writes are paused", messages) { IsPlannedOnly = true };
+}
