@@ -11,7 +11,7 @@ internal sealed record FailoverPhase(string Name, params string[] Messages)
     /// <summary>Gets a value indicating whether the phase follows the promotion instead of preceding it.</summary>
     public bool FollowsPromotion { get; init; }
 
-    /// <summary>Creates the first phase of a planned failover, in which the primary pauses writes until a replica has them all.</summary>
+    /// <summary>Creates the phase of a planned failover in which the replica receives the last writes.</summary>
     public static FailoverPhase CatchUp(params string[] messages) =>
-        new("catch-up: writes are paused", messages) { IsPlannedOnly = true };
+        new("catch-up: the replica receives the last writes", messages) { IsPlannedOnly = true };
 }

@@ -75,9 +75,10 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
         _writeGuard = new WriteGuard(plan, Observer);
         Observer.Inspect = InspectAsync;
-        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, Telemetry.Failovers, services.Notifications, _logger, _time)
+        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
         {
             RepairSuspension = RepairSuspension,
+            GetLastFailover = () => Telemetry.Failovers.LastDescription,
         };
         _relay = plan.RelayPort is null
             ? null

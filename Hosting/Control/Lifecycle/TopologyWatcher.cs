@@ -3,7 +3,6 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Status;
-using RedisTopologies.Hosting.Control.Telemetry.Failovers;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
@@ -15,7 +14,6 @@ internal sealed class TopologyWatcher(
     TopologyObserver observer,
     DashboardUpdater dashboard,
     MasterTracker masterTracker,
-    FailoverMonitor failovers,
     ResourceNotificationService notifications,
     ILogger logger,
     TimeProvider time) : IDisposable
@@ -36,6 +34,9 @@ internal sealed class TopologyWatcher(
     private string? _lastRepairError;
 
     public RepairSuspension RepairSuspension { get; init; } = new();
+
+    /// <summary>Gets the callback that describes the last failover, or returns null if there has been none.</summary>
+    public Func<string?> GetLastFailover { get; init; } = () => null;
 
     /// <summary>Monitors the topology until the token is canceled.</summary>
     /// <remarks>
@@ -108,7 +109,7 @@ internal sealed class TopologyWatcher(
             var now = observer.Description!;
             masterTracker.Save();
             LogChanges(now);
-            await dashboard.ShowAsync(now, observer.Statistics, failovers.LastDescription).ConfigureAwait(false);
+            await dashboard.ShowAsync(now, observer.Statistics, GetLastFailover()).ConfigureAwait(false);
             if (await NodeStates.HaveAllExitedAsync(notifications, plan, now, cancellationToken).ConfigureAwait(false))
             {
                 await dashboard.SetStoppedAsync().ConfigureAwait(false);

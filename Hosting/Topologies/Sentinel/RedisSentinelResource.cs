@@ -46,9 +46,10 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     [
         new($"detection: no reply for {(long)Settings.DownAfter.TotalMilliseconds} ms", "+sdown master"),
         new("quorum: the sentinels agree", "+odown master"),
-        FailoverPhase.CatchUp("+try-failover"),
+        new("preparation", "+try-failover") { IsPlannedOnly = true },
         new("election of the leading sentinel", "+elected-leader"),
         new("selection of a replica", "+selected-slave"),
+        new("waiting for the sentinel's next poll, and catch-up", "Failover request received") { IsPlannedOnly = true },
         new("announcement to clients", "+switch-master") { FollowsPromotion = true },
     ];
 

@@ -20,9 +20,6 @@ internal sealed class Failover(TopologyTrace trace)
     /// <summary>Gets or sets the time of the promotion or, if there was none, of the poll that found the old primary serving.</summary>
     public TimeRange Outcome { get; set; }
 
-    /// <summary>Gets or sets the end of the poll after which the outcome was reported.</summary>
-    public DateTimeOffset ReportedAt { get; set; }
-
     /// <summary>Gets the earliest time at which the failover can have begun.</summary>
     public DateTimeOffset Earliest => new[] { Failure?.Time.Earliest, Request?.Start }.Min() ?? Outcome.Earliest;
 

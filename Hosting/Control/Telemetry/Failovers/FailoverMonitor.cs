@@ -49,7 +49,7 @@ internal sealed class FailoverMonitor(
     public string? LastDescription => _recent is [var last, ..]
         ? string.Create(
             CultureInfo.InvariantCulture,
-            $"within {(last.ReportedAt - last.Earliest).TotalSeconds:0.0} s at {last.Outcome.Latest.ToLocalTime():HH:mm:ss}, "
+            $"within {(last.Outcome.Latest - last.Earliest).TotalSeconds:0.0} s at {last.Outcome.Latest.ToLocalTime():HH:mm:ss}, "
             + $"previously {plan.Resource.RoleNames.Master} {last.OldPrimary}")
         : null;
 

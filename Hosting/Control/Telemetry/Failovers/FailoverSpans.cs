@@ -6,15 +6,19 @@ namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
 /// <summary>Builds the spans of a failover from what polling found and what the servers logged. This class is pure.</summary>
 /// <param name="failover">The failover.</param>
+/// <param name="phases">The phases that a failover of the topology can have.</param>
 /// <param name="log">The console logs of the nodes.</param>
-internal sealed class FailoverSpans(Failover failover, ServerLog log)
+internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPhase> phases, ServerLog log)
 {
     /// <summary>The attribute that says where the end time of a span comes from.</summary>
-    public const string SourceAttribute = "redis.time.source";
+    private const string SourceAttribute = "redis.time.source";
 
-    public const string ServerSource = "server";
+    private const string ServerSource = "server";
     private const string AppHostSource = "apphost";
     private const string PollingSource = "polling";
+
+    /// <summary>The time after the promotion in which a phase that follows it must end.</summary>
+    private static readonly TimeSpan LastPhaseLimit = TimeSpan.FromSeconds(10);
 
     // The messages of Redis, Valkey and RaftNode.
     private static readonly string[] LinkLost = ["Connection with master lost", "Connection with primary lost", "The link to master "];
@@ -26,8 +30,12 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
         .. Enumerable.Range(1, 9).Select(digit => $"role is Follower, and the leader is {digit}"),
     ];
 
-    /// <summary>Gets the time at which the new primary logged its promotion, or null if it didn't within the range that polling found.</summary>
-    public DateTimeOffset? LoggedPromotion { get; } = failover.NewPrimary is { } node ? log.Find(node, failover.Outcome, Promoted) : null;
+    /// <summary>Gets a value indicating whether the log has the promotion, and the end of each phase that follows it.</summary>
+    public bool IsComplete => LoggedPromotion is not null && phases.Where(phase => phase.FollowsPromotion)
+        .All(phase => log.Find(node: null, new(Promotion, Promotion + LastPhaseLimit), phase.Messages) is not null);
+
+    /// <summary>Gets the time at which the new primary logged its promotion, or null if it didn't in the expected range.</summary>
+    private DateTimeOffset? LoggedPromotion { get; } = failover.NewPrimary is { } node ? log.Find(node, failover.Outcome, Promoted) : null;
 
     /// <summary>Gets the log, unless it lacks the promotion. The log is then incomplete, or the servers' clock is wrong.</summary>
     private ServerLog TrustedLog => LoggedPromotion is null ? ServerLog.Empty : log;
@@ -54,9 +62,8 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
     }.OfType<string>());
 
     /// <summary>Returns the root span, followed by the spans of the phases.</summary>
-    /// <param name="phases">The phases that the topology can have.</param>
     /// <param name="isSynchronous">Whether the topology can only promote a node that has every acknowledged write.</param>
-    public IReadOnlyList<TraceSpan> Build(IReadOnlyList<FailoverPhase> phases, bool isSynchronous)
+    public IReadOnlyList<TraceSpan> Build(bool isSynchronous)
     {
         var (start, source) = FindStart();
         var isLossless = isSynchronous || (failover.Request is { IsLossless: true } request && request.Promoted == failover.NewPrimary);
@@ -81,7 +88,7 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
         attributes["redis.failover.promoted_at"] = Promotion;
         attributes["redis.failover.lag_bytes"] = isLossless ? 0L : null;
         attributes["redis.failover.min_lag_bytes"] = isLossless ? null : failover.MinLag;
-        var spans = BuildPhases(phases, start);
+        var spans = BuildPhases(start);
         var title = IsPlanned ? $"planned failover to {failover.NewPrimary}"
             : Failure is null ? $"failover to {failover.NewPrimary}"
             : $"failover to {failover.NewPrimary}: {failover.OldPrimary} {Failure.Cause}";
@@ -114,7 +121,7 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
             : (failure.Time.Earliest, failure.IsInjected ? AppHostSource : PollingSource);
     }
 
-    private List<TraceSpan> BuildPhases(IReadOnlyList<FailoverPhase> phases, DateTimeOffset start)
+    private List<TraceSpan> BuildPhases(DateTimeOffset start)
     {
         List<TraceSpan> spans = [];
         DateTimeOffset GetCursor() => spans is [.., var last] ? last.End : start;
@@ -137,7 +144,7 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
 
         AddLogged(phases.Where(phase => !phase.FollowsPromotion && (IsPlanned || !phase.IsPlannedOnly)), Promotion);
         spans.Add(CreateSpan($"promotion of {failover.NewPrimary}", GetCursor(), LoggedPromotion, failover.Outcome, failover.NewPrimary));
-        AddLogged(phases.Where(phase => phase.FollowsPromotion), failover.ReportedAt);
+        AddLogged(phases.Where(phase => phase.FollowsPromotion), Promotion + LastPhaseLimit);
         return spans;
     }
 
@@ -146,9 +153,10 @@ internal sealed class FailoverSpans(Failover failover, ServerLog log)
     {
         var earliest = polled.Earliest > start ? polled.Earliest : start;
         var bound = Math.Ceiling(Math.Max(0, (polled.Latest - earliest).TotalMilliseconds));
+        var boundedName = string.Create(CultureInfo.InvariantCulture, $"{name} (polled, up to {bound} ms late)");
         var span = logged is { } end
             ? CreateSpan(name, start, end, ServerSource)
-            : CreateSpan(string.Create(CultureInfo.InvariantCulture, $"{name} (up to {bound} ms earlier)"), start, polled.Latest, PollingSource);
+            : CreateSpan(boundedName, start, polled.Latest, PollingSource);
         return span with
         {
             Attributes = new Dictionary<string, object?>(span.Attributes, StringComparer.Ordinal)

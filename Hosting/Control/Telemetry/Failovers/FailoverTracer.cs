@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
@@ -9,8 +10,8 @@ internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services
     /// <summary>The maximum number of updates that can wait. Further ones are dropped.</summary>
     private const int MaxUpdates = 256;
 
-    /// <summary>The number of times that the logs are read if they lack the promotion. A container's log arrives with a delay.</summary>
-    private const int MaxReads = 3;
+    /// <summary>The number of times that incomplete logs are read. A phase can still be running, and a log can lag behind.</summary>
+    private const int MaxReads = 4;
 
     private static readonly TimeSpan ReadDelay = TimeSpan.FromMilliseconds(500);
 
@@ -36,7 +37,7 @@ internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services
         {
             if (follower is var (node, time))
             {
-                var spans = await ReadAsync(failover, [node, failover.NewPrimary!], cancellationToken).ConfigureAwait(false);
+                var spans = await ReadAsync(failover, [], [node, failover.NewPrimary!], cancellationToken).ConfigureAwait(false);
                 var started = services.GetState(node)?.StartTimeStamp?.ToUniversalTime();
                 failover.Trace.AddChild(spans.BuildFollower(node, time, started));
             }
@@ -49,8 +50,9 @@ internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services
 
     private async Task TraceOutcomeAsync(Failover failover, CancellationToken cancellationToken)
     {
-        var builder = await ReadAsync(failover, [.. plan.Members.Select(node => node.Name)], cancellationToken).ConfigureAwait(false);
-        var spans = builder.Build(plan.Resource.FailoverPhases, isSynchronous: plan.Resource.VotesOnMembership);
+        string[] nodes = [.. plan.Members.Select(node => node.Name)];
+        var builder = await ReadAsync(failover, plan.Resource.FailoverPhases, nodes, cancellationToken).ConfigureAwait(false);
+        var spans = builder.Build(isSynchronous: plan.Resource.VotesOnMembership);
         failover.Trace.Complete(spans[0]);
         foreach (var phase in spans.Skip(1))
         {
@@ -58,15 +60,16 @@ internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services
         }
     }
 
-    private async Task<FailoverSpans> ReadAsync(Failover failover, string[] nodes, CancellationToken cancellationToken)
+    private async Task<FailoverSpans> ReadAsync(
+        Failover failover, IReadOnlyList<FailoverPhase> phases, string[] nodes, CancellationToken cancellationToken)
     {
-        var spans = new FailoverSpans(failover, ServerLog.Empty);
-        for (var reads = 0; reads < MaxReads && failover.NewPrimary is not null && spans.LoggedPromotion is null; reads++)
+        var spans = new FailoverSpans(failover, phases, ServerLog.Empty);
+        for (var reads = 0; reads < MaxReads && failover.NewPrimary is not null && !spans.IsComplete; reads++)
         {
             await Task.Delay(reads * ReadDelay, services.Time, cancellationToken).ConfigureAwait(false);
             var logs = await Task.WhenAll(nodes.Select(node => ReadLogAsync(node, failover.Earliest, cancellationToken)))
                 .ConfigureAwait(false);
-            spans = new(failover, new(logs.SelectMany(entries => entries)));
+            spans = new(failover, phases, new(logs.SelectMany(entries => entries)));
         }
 
         return spans;

@@ -66,9 +66,12 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
             Compare(primary, lastSeen, sample);
         }
 
-        foreach (var primary in sample.Nodes.Where(node => node.IsPrimary))
+        foreach (var primary in sample.Nodes.Where(node => node.IsPrimary).OrderByDescending(node => _primaries.ContainsKey(node.Name)))
         {
-            _primaries[primary.Name] = (primary, sample.Time.Earliest);
+            if (_primaries.ContainsKey(primary.Name) || !_primaries.Values.Any(known => known.Node.IsInShardOf(primary)))
+            {
+                _primaries[primary.Name] = (primary, sample.Time.Earliest);
+            }
         }
 
         return [.. CloseFailovers(sample), .. FindFollowers(sample)];
@@ -91,10 +94,11 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
     private void Compare(NodeSample primary, DateTimeOffset lastSeen, TopologySample sample)
     {
         var now = sample.Nodes.FirstOrDefault(node => node.Name == primary.Name);
-        if (now is { IsPrimary: true })
-        {
-            return;
-        }
+        var others = sample.Nodes.Where(node => node.IsPrimary && node.Name != primary.Name && node.IsInShardOf(primary));
+
+        // A partitioned Cluster primary keeps its role, so it counts as replaced as soon as its replica has been promoted.
+        var successor = others.FirstOrDefault(
+            node => now is not { IsPrimary: true } || _nodes[node.Name].Promotion?.Latest == sample.Time.Latest);
 
         if (now is { Role: NodeRole.Unknown } && Open(primary.Name) is { Failure: not { IsInjected: true } } failed)
         {
@@ -108,7 +112,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
             }
         }
 
-        if (sample.Nodes.FirstOrDefault(node => node.IsPrimary && node.IsInShardOf(primary)) is not { } successor)
+        if (successor is null)
         {
             return;
         }
@@ -121,6 +125,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         }
         else
         {
+            _primaries[successor.Name] = (successor, sample.Time.Earliest);
             RecordPromotion(primary, successor, now, new(lastSeen, sample.Time.Latest));
         }
     }
@@ -167,7 +172,6 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
             }
 
             _open.Remove(failover);
-            failover.ReportedAt = sample.Time.Latest;
             updates.AddRange(failover.IsConfirmed ? [new(failover)] : []);
         }
 
