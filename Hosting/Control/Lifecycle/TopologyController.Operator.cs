@@ -87,7 +87,10 @@ internal sealed partial class TopologyController
     }
 
     private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
-        PromotionReason reason, RedisEndpoint? replica, Func<TAdministrator, Task<FailoverResult>> change, CancellationToken cancellationToken)
+        PromotionReason reason,
+        RedisEndpoint? replica,
+        Func<TAdministrator, Task<FailoverResult>> change,
+        CancellationToken cancellationToken)
     {
         ThrowIfRetired();
         FailoverResult? result = null;
@@ -107,8 +110,9 @@ internal sealed partial class TopologyController
         }
         finally
         {
-            Telemetry.Failovers.EndRequest(failover, result is null ? null : GetName(result.NewMaster), result is { MayHaveLostWrites: false });
             _masterTracker.EndPromotion();
+            var promoted = result is null ? null : GetName(result.NewMaster);
+            Telemetry.Failovers.EndRequest(failover, promoted, isLossless: result is { MayHaveLostWrites: false });
         }
     }
 

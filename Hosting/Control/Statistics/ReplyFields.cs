@@ -26,7 +26,8 @@ internal static class ReplyFields
 
     /// <summary>Returns one count for each database, from <c>INFO</c> fields such as <c>db0:keys=12,expires=0</c>.</summary>
     /// <remarks>In Redis 8, other fields also start with the name of a database, such as <c>db0_distrib_strings_sizes</c>.</remarks>
-    public static IEnumerable<(string Database, long Count)> GetDatabaseCounts(this IReadOnlyDictionary<string, string> info, string name) =>
+    public static IEnumerable<(string Database, long Count)> GetDatabaseCounts(
+        this IReadOnlyDictionary<string, string> info, string name) =>
         info.Where(field => field.Key is ['d', 'b', ..] && field.Value.StartsWith("keys=", StringComparison.Ordinal))
             .Select(field => (field.Key[2..], ParseList(field.Value).GetNumber(name)));
 

@@ -83,9 +83,7 @@ internal sealed class TopologyTelemetry : IAsyncDisposable
         _meter.Dispose();
     }
 
-    /// <summary>Creates a logger whose events link to a failover or, if that's null, to whatever is in progress.</summary>
-    /// <param name="failover">The failover, or null.</param>
-    /// <param name="isRoutine">Whether to omit the messages from the AppHost's own log, because they can be frequent.</param>
+    /// <inheritdoc cref="FailoverMonitor.LoggerFactory"/>
     private CompositeLogger CreateLogger(Failover? failover, bool isRoutine) => new(
         isRoutine ? _services.ResourceLoggers.GetLogger(_plan.Resource) : _services.CreateLogger(_plan.Resource),
         new EventLogger(() => _export, () => (failover ?? Failovers.Current)?.Trace.Context ?? OperationContext));

@@ -81,11 +81,12 @@ internal sealed class DashboardExport : IAsyncDisposable
         .WaitAsync(ShutdownTimeout)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Sets the trace of each log. The SDK would use <see cref="Activity.Current"/>, which can't be a span that has ended.</summary>
+    /// <summary>Sets the trace of each log. The SDK uses <see cref="Activity.Current"/>, which can't be a finished span.</summary>
     private sealed class TraceLinker : BaseProcessor<LogRecord>
     {
         public ActivityContext Span { get; set; }
 
-        public override void OnEnd(LogRecord data) => (data.TraceId, data.SpanId, data.TraceFlags) = (Span.TraceId, Span.SpanId, Span.TraceFlags);
+        public override void OnEnd(LogRecord data) =>
+            (data.TraceId, data.SpanId, data.TraceFlags) = (Span.TraceId, Span.SpanId, Span.TraceFlags);
     }
 }

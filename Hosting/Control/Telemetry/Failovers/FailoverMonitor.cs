@@ -12,9 +12,9 @@ namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 /// <param name="plan">The plan of the topology.</param>
 /// <param name="services">The services of the AppHost.</param>
 /// <param name="startTrace">Starts a trace.</param>
-/// <param name="createLogger">Creates a logger that links to a failover. The second argument says whether its events are routine.</param>
+/// <param name="createLogger">Creates a logger that links to a failover.</param>
 internal sealed class FailoverMonitor(
-    TopologyPlan plan, AppHostServices services, Func<TopologyTrace> startTrace, Func<Failover?, bool, ILogger> createLogger)
+    TopologyPlan plan, AppHostServices services, Func<TopologyTrace> startTrace, FailoverMonitor.LoggerFactory createLogger)
 {
     /// <summary>The number of failovers that <see cref="Recent"/> keeps.</summary>
     private const int MaxRecent = 10;
@@ -27,6 +27,11 @@ internal sealed class FailoverMonitor(
     private readonly Dictionary<string, NodeSample> _lastReplies = new(StringComparer.Ordinal);
     private volatile ImmutableList<Failover> _recent = [];
     private long _count;
+
+    /// <summary>Creates a logger whose events link to a failover or, if that's null, to whatever is in progress.</summary>
+    /// <param name="failover">The failover, or null.</param>
+    /// <param name="isRoutine">Whether to omit the messages from the AppHost's own log, because they can be frequent.</param>
+    public delegate ILogger LoggerFactory(Failover? failover, bool isRoutine);
 
     public long Count => Interlocked.Read(ref _count);
 
@@ -45,7 +50,7 @@ internal sealed class FailoverMonitor(
         }
     }
 
-    /// <summary>Gets a text such as <c>within 1.4 s at 14:03:22, previously master cache-1</c>, or null before the first failover.</summary>
+    /// <summary>Gets text such as <c>within 1.4 s at 14:03:22, previously master cache-1</c>, or null if there was none.</summary>
     public string? LastDescription => _recent is [var last, ..]
         ? string.Create(
             CultureInfo.InvariantCulture,
@@ -127,7 +132,8 @@ internal sealed class FailoverMonitor(
         Interlocked.Increment(ref _count);
         _recent = [failover, .. _recent.Take(MaxRecent - 1)];
         var role = plan.Resource.RoleNames.Master;
-        HostingLog.MastersChanged(createLogger(failover, false), plan.Name, $"{role} {failover.NewPrimary}", $"{role} {failover.OldPrimary}");
+        var logger = createLogger(failover, isRoutine: false);
+        HostingLog.MastersChanged(logger, plan.Name, $"{role} {failover.NewPrimary}", $"{role} {failover.OldPrimary}");
     }
 
     private void LogChanges(NodeSample node, Failover? failover)
@@ -138,13 +144,13 @@ internal sealed class FailoverMonitor(
         _lastReplies[node.Name] = node;
         if (node.Role != before.Role)
         {
-            HostingLog.RoleChanged(createLogger(failover, true), plan.Name, node.Name, GetRole(before), GetRole(node));
+            HostingLog.RoleChanged(createLogger(failover, isRoutine: true), plan.Name, node.Name, GetRole(before), GetRole(node));
         }
 
         var hasRestarted = node.Info.GetValueOrDefault("run_id") != before.Info.GetValueOrDefault("run_id");
         if (node.Info.GetNumber("sync_full") - (hasRestarted ? 0 : before.Info.GetNumber("sync_full")) is > 0 and var count)
         {
-            HostingLog.FullResynchronization(createLogger(failover, true), plan.Name, node.Name, count);
+            HostingLog.FullResynchronization(createLogger(failover, isRoutine: true), plan.Name, node.Name, count);
         }
     }
 }

@@ -30,7 +30,8 @@ internal sealed record NodeHistory
         return node.Role switch
         {
             NodeRole.Replica => updated with { Follows = node.Follows ?? Follows, LastSeenAsReplica = poll.Earliest, Promotion = null },
-            NodeRole.Master when Promotion is null && LastSeenAsReplica is { } before => updated with { Promotion = new(before, poll.Latest) },
+            NodeRole.Master when Promotion is null && LastSeenAsReplica is { } before =>
+                updated with { Promotion = new(before, poll.Latest) },
             _ => updated,
         };
     }

@@ -10,7 +10,7 @@ internal sealed class SlowCommands
     /// <summary>The maximum number of entries that one poll reads. Older entries are skipped.</summary>
     private const int MaxEntries = 16;
 
-    /// <summary>The commands of health checks, polling and replication. On a busy machine, these are often slow for no other reason.</summary>
+    /// <summary>The commands of health checks, polling and replication. They are slow whenever the machine is busy.</summary>
     private static readonly FrozenSet<string> Monitoring =
     [
         "auth", "client", "cluster", "config", "echo", "hello", "info", "ping", "psync", "replconf", "role", "sentinel", "slowlog",

@@ -107,7 +107,8 @@ internal sealed class TopologyMetrics
     /// <summary>Reads a statistic of each database. <c>INFO</c> omits empty databases, so the first one defaults to 0.</summary>
     private IEnumerable<Measurement<long>> ReadDatabases(string statistic) =>
         from node in _observer.Statistics.Nodes.Keys
-        from database in _observer.GetNode(node).Info.GetDatabaseCounts(statistic).UnionBy([(Database: "0", Count: 0L)], one => one.Database)
+        let counts = _observer.GetNode(node).Info.GetDatabaseCounts(statistic)
+        from database in counts.UnionBy([(Database: "0", Count: 0L)], one => one.Database)
         select Measure(node, database.Count, new Tag("db", database.Database));
 
     private IEnumerable<Measurement<long>> ReadRoles() =>

@@ -11,7 +11,7 @@ internal sealed class OperationTrace(TopologyTrace trace, string name, TimeProvi
 
     public bool IsComplete => _isComplete;
 
-    /// <summary>Gets or sets the description of the failure. It must not contain keys or values, so don't use an exception's message.</summary>
+    /// <summary>Gets or sets the description of the failure. Don't use an exception's message, which can contain a key.</summary>
     public string? Error { get; set; }
 
     /// <summary>Ends the current step, and begins the next one.</summary>
