@@ -15,7 +15,7 @@ internal static class SecondMasters
     /// <summary>Replaces the problem of each second master with one that refers to the demote command.</summary>
     public static TopologyDescription AddRemedy(TopologyDescription observed) => Find(observed).Aggregate(observed, (result, second) =>
     {
-        var problem = $"{second.Endpoint}: reports the master role, but so does {observed.Masters[0]}. {Remedy}";
+        var problem = $"{second.Endpoint}: reports that it is the primary, but so does {observed.Masters[0]}. {Remedy}";
         return result with
         {
             Problems = [.. result.Problems.Select(one => one == second.Problem ? problem : one)],

@@ -17,15 +17,15 @@ internal sealed record FailoverCommand(string Name, string DisplayName, string C
         "fail-over",
         "Fail over",
         "has its new role",
-        "No writes are lost if the master is responding. If it is down, any writes that it hadn't replicated are lost.");
+        "No writes are lost if the primary is responding. If it is down, any writes that it hadn't replicated are lost.");
 
     public string NodeCommandName => $"{Name}-to-this";
 
     public string NodeDisplayName => $"{DisplayName} to this node";
 
     public string GetDescription(RoleNames roles) =>
-        $"Promotes a {roles.Replica} to {roles.Master} and waits until every node {Completion}. {DataLossNote}";
+        $"Promotes a {roles.Replica} to primary and waits until every node {Completion}. {DataLossNote}";
 
     public string GetNodeDescription(RoleNames roles) =>
-        $"Promotes this {roles.Replica} to {roles.Master} and waits until every node {Completion}. {DataLossNote}";
+        $"Promotes this {roles.Replica} to primary and waits until every node {Completion}. {DataLossNote}";
 }

@@ -61,7 +61,7 @@ internal static class FillCommand
 
     private static string FormatTable(FillResult result, TopologyController controller, TimeSpan elapsed)
     {
-        var text = new StringBuilder("| master | slots | keys |\n| --- | --- | --- |\n");
+        var text = new StringBuilder("| primary | slots | keys |\n| --- | --- | --- |\n");
         foreach (var share in result.Masters)
         {
             var slots = string.Join(' ', share.Slots);

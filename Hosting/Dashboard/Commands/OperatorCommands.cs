@@ -21,10 +21,10 @@ internal static class OperatorCommands
         builder.AddCommand(ForceFailOver, "Force failover", context => ForceFailOverAsync(context, topology), new CommandOptions
         {
             Description = topology.Resource.NeedsOperator
-                ? "Promotes a replica without involving the master. Use it when the master is partitioned or isn't responding."
-                : "Promotes a replica in place of a master that is down, even if the replica may be outdated.",
+                ? "Promotes a replica without involving the primary. Use it when the primary is partitioned or isn't responding."
+                : "Promotes a replica in place of a primary that is down, even if the replica may be outdated.",
             ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost"
-                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old master accepts until you demote it." : ".")
+                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old primary accepts until you demote it." : ".")
                 + " Deleted keys can reappear.",
             IconName = "Warning",
             Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
@@ -41,7 +41,7 @@ internal static class OperatorCommands
 
         node.AddCommand(Demote, "Demote to replica", context => DemoteAsync(context, topology, node.Resource), new CommandOptions
         {
-            Description = "Makes this second master a replica of the current master and waits until it's synchronized.",
+            Description = "Makes this second primary a replica of the current primary and waits until it's synchronized.",
             ConfirmationMessage = $"Demote {node.Resource.Name}? All writes that only this node has will be permanently lost.",
             IconName = "ArrowDown",
             UpdateState = context =>
@@ -60,9 +60,9 @@ internal static class OperatorCommands
         {
             var result = await controller.ForceFailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
-            var message = $"{now} is now the master. It doesn't have the writes that {before} hadn't replicated."
+            var message = $"{now} is now the primary. It doesn't have the writes that {before} hadn't replicated."
                 + (topology.Resource.NeedsOperator
-                    ? $" If {before} is still running, it accepts writes as a second master until you run '{Demote}' on it."
+                    ? $" If {before} is still running, it accepts writes as a second primary until you run '{Demote}' on it."
                     : string.Empty);
 
             // Also return the message as the command's result data, because the Aspire CLI doesn't print success messages.
@@ -81,7 +81,7 @@ internal static class OperatorCommands
         try
         {
             await controller.DemoteAsync(node.Name, context.CancellationToken).ConfigureAwait(false);
-            return CommandResults.Success($"{node.Name} is a replica and is synchronized with the master");
+            return CommandResults.Success($"{node.Name} is a replica and is synchronized with the primary");
         }
         catch (RedisException exception)
         {

@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Dashboard.Commands;
 /// <summary>Displays the <c>INFO replication</c> output of each data node as a table.</summary>
 internal sealed class ReplicationTable() : NodeTable("show-replication", "Show replication")
 {
-    private static readonly string[] Columns = ["role", "master", "link", "replicas", "offset"];
+    private static readonly string[] Columns = ["role", "primary", "link", "replicas", "offset"];
 
     public static ReplicationTable Instance { get; } = new();
 

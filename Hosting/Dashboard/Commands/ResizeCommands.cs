@@ -43,8 +43,7 @@ internal static class ResizeCommands
 
         Add(RemoveReplica, $"Remove {replica}", spares: 0, (rules, node) => rules.RemoveReplica(node), new()
         {
-            Description =
-                $"Removes a node and stops it. If the node is the {topology.Resource.RoleNames.Master}, another node takes over first.",
+            Description = "Removes a node and stops it. If the node is the primary, another node takes over first.",
             IconName = "SubtractCircle",
             Arguments = [NodeArgument.Create(topology.Plan, "Node to remove", $"The last {replica}")],
         });

@@ -32,7 +32,7 @@ internal static class TopologyCommands
         ICustomCommands.For(topology.Resource).AddCommands(builder, topology);
         builder.AddCommand(Fill, "Fill with test data", context => FillCommand.ExecuteAsync(context, topology), new CommandOptions
         {
-            Description = $"Writes {FillCommand.Count:N0} test keys and shows how many were stored on each master.",
+            Description = $"Writes {FillCommand.Count:N0} test keys and shows how many were stored on each primary.",
             IconName = "DatabaseArrowUp",
             UpdateState = WhenServing,
         });
@@ -71,15 +71,14 @@ internal static class TopologyCommands
             var result = await controller.FailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
-            var roleName = topology.Resource.RoleNames.Master;
             var loss = result.MayHaveLostWrites
                 ? $"Any writes that {before} acknowledged but hadn't replicated to {now} were lost"
                 : "No writes were lost";
-            return CommandResults.Success($"{now} is now the {roleName}. {loss}.", $"""
+            return CommandResults.Success($"{now} is now the primary. {loss}.", $"""
                 | | node | address |
                 | --- | --- | --- |
-                | previous {roleName} | {before} | {result.OldMaster} |
-                | new {roleName} | {now} | {result.NewMaster} |
+                | previous primary | {before} | {result.OldMaster} |
+                | new primary | {now} | {result.NewMaster} |
 
                 The failover completed on all nodes in {seconds:0.0} s. {loss}.
                 """, CommandResultFormat.Markdown, displayImmediately: true);

@@ -52,7 +52,7 @@ internal sealed record TopologyView(
             _ when !NodeStates.IsRunning(state) =>
                 (state is null || state == KnownResourceStates.NotStarted ? "Not started" : state, Severity.Neutral, null),
             not TopologyHealth.Unhealthy when plan.Membership.ResizeStatus is { } step => ("Resizing", Severity.Neutral, step),
-            _ when primaries > plan.Membership.Masters => ($"{primaries} {plan.Resource.RoleNames.Master}s", Severity.Error, problem),
+            _ when primaries > plan.Membership.Masters => ($"{primaries} primaries", Severity.Error, problem),
             TopologyHealth.Healthy when !isImpaired => ("Healthy", Severity.Success, null),
             TopologyHealth.Healthy or TopologyHealth.Degraded => ("Degraded", Severity.Warning, problem),
             _ => ("Unhealthy", Severity.Error, problem),

@@ -12,7 +12,7 @@ namespace RedisTopologies.Hosting.Topologies.Cluster;
 /// </summary>
 internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show cluster nodes")
 {
-    private static readonly string[] Columns = ["node", "role", "master", "slots", "flags", "link"];
+    private static readonly string[] Columns = ["node", "role", "primary", "slots", "flags", "link"];
 
     public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Members;
 

@@ -24,7 +24,7 @@ internal static class MembershipCommands
         node.AddCommand(RemoveNode, "Remove node", context => RemoveAsync(context, group, node.Resource.Name), new CommandOptions
         {
             Description =
-                "Removes the node from the Raft group and stops it. A leader transfers leadership first. You can add the node again later.",
+                "Removes the node from the Raft group and stops it. A primary hands over its role first. You can add the node again later.",
             ConfirmationMessage =
                 $"Remove {node.Resource.Name} from {group.Name}? The remaining nodes keep running, and no data is lost.",
             IconName = "SubtractCircle",

@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Topologies.Raft;
 /// <summary>Describes a Raft group on the live page.</summary>
 internal sealed class RaftLiveProfile : LiveProfile
 {
-    public override string Tagline => "A majority stores each write, elected leader";
+    public override string Tagline => "A majority stores each write, elected primary";
 
     public override bool IsAsynchronous => false;
 
@@ -45,6 +45,6 @@ internal sealed class RaftLiveProfile : LiveProfile
         ", which Raft rules out unless nodes lose their data. Check the logs of the nodes, and report this as a bug";
 
     public override string ExplainNoLoss(ExperimentFault fault, string target) => fault == ExperimentFault.DropReply
-        ? "Lost nothing. RedisLib retries a write whose reply is lost, and the leader recognizes the retry instead of running it twice"
-        : "Lost nothing, because a leader acknowledges a write only after a majority has stored it, so any new leader has it too";
+        ? "Lost nothing. RedisLib retries a write whose reply is lost, and the primary recognizes the retry instead of running it twice"
+        : "Lost nothing, because the primary acknowledges a write only after a majority has stored it, so any new primary has it too";
 }

@@ -20,7 +20,7 @@ internal sealed class SentinelLiveProfile : LiveProfile
         var fields = snapshot.Info.GetValueOrDefault("master0", "").Split(',', '=');
         if (fields is not ["name", _, "status", var status, "address", var address, ..])
         {
-            return new NodeReport("sentinel", IsPrimary: false, "no master");
+            return new NodeReport("sentinel", IsPrimary: false, "no primary");
         }
 
         var name = RedisEndpoint.TryParse(address, out var master) ? getName(master) : address;

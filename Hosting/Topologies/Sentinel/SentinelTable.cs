@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Topologies.Sentinel;
 /// <summary>Builds the dashboard table of sentinels from their <c>SENTINEL MASTER</c> replies.</summary>
 internal sealed class SentinelTable() : NodeTable("show-sentinels", "Show sentinels")
 {
-    private static readonly string[] Columns = ["master", "flags", "replicas", "other sentinels", "quorum", "epoch"];
+    private static readonly string[] Columns = ["primary", "flags", "replicas", "other sentinels", "quorum", "epoch"];
     private static readonly string[] Fields = ["flags", "num-slaves", "num-other-sentinels", "quorum", "config-epoch"];
 
     public override IReadOnlyList<IRedisNodeResource> GetNodes(TopologyPlan plan) => plan.Sentinels;

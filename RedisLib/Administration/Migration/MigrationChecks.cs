@@ -9,7 +9,7 @@ internal static class MigrationChecks
         + "Stop all writes and copy the keys with DUMP and RESTORE.";
 
     public const string SentinelNotSupported =
-        "Sentinel is not supported, because it would fail over the retired master and both sides would accept writes. "
+        "Sentinel is not supported, because it would fail over the retired primary and both sides would accept writes. "
         + "Connect the app directly to the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
 
     /// <summary>Checks that both sides support migration and that the source and target are different servers.</summary>

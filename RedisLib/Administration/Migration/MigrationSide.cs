@@ -49,7 +49,7 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
                 : IsAccessDenied ? throw new RedisAdministrationException(Error)
                 : Error,
             timeout > options.OperationTimeout ? timeout : options.OperationTimeout,
-            $"looking for the master of {options.Name}",
+            $"looking for the primary of {options.Name}",
             cancellationToken).ConfigureAwait(false);
         return state!;
     }
@@ -165,7 +165,7 @@ internal sealed class MigrationSide(RedisOptions options) : IAsyncDisposable
         if (state is null)
         {
             Error = responses.Select(one => one.response.Error).FirstOrDefault(problem => problem is not null)
-                ?? $"expected exactly one master or leader among {string.Join(", ", servers)}. Specify all servers of {options.Name}";
+                ?? $"expected exactly one primary among {string.Join(", ", servers)}. Specify all servers of {options.Name}";
         }
         else if (state.IsStarting)
         {

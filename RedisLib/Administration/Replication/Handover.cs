@@ -119,7 +119,7 @@ internal sealed class Handover(TopologySpecification specification, Administered
                 mayBePromoted |= outcome != Outcome.Pending;
                 await pause.TryExtendAsync(master, 2 * limit).ConfigureAwait(false);
                 await (outcome == Outcome.TwoMasters ? DemoteAsync(intent) : Task.CompletedTask).ConfigureAwait(false);
-                return outcome == Outcome.TwoMasters ? $"{master} is still a master" : $"{target} is not known to be a master yet";
+                return outcome == Outcome.TwoMasters ? $"{master} is still a primary" : $"{target} is not known to be a primary yet";
             }).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure) when (mayBePromoted)

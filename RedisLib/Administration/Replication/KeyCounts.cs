@@ -40,7 +40,7 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
             0 => throw new RedisAdministrationException(DescribeStaleData()),
             1 => candidates[0].Node,
             _ => throw new RedisAdministrationException(
-                $"The last master {lastMaster} has no data, and it's unknown which of {DescribeSizes(candidates)} has the latest writes. "
+                $"The last primary {lastMaster} has no data, and it's unknown which of {DescribeSizes(candidates)} has the latest writes. "
                 + $"Restore the data of {lastMaster}, or run {KeepOneNode}."),
         };
     }
@@ -60,9 +60,9 @@ internal sealed class KeyCounts(IReadOnlyList<(RedisEndpoint Node, long Keys)> c
         var (holders, remedy) = NodesWithKeys is [var only]
             ? ($"{only} holds", $"REPLICAOF {only.Host} {only.Port} on all others")
             : ($"{DescribeSizes(counts.Where(count => count.Keys > 0))} hold", KeepOneNode);
-        return $"Only {holders} data, but that data was behind the master when the master was last seen, "
+        return $"Only {holders} data, but that data was behind the primary when the primary was last seen, "
             + "so the latest writes are missing. Restore the data of the other nodes. "
             + $"To continue with the remaining data instead, run {remedy}. If the data was deleted on purpose, "
-            + $"run REPLICAOF with the address of the last master on {string.Join(" and ", NodesWithKeys)}.";
+            + $"run REPLICAOF with the address of the last primary on {string.Join(" and ", NodesWithKeys)}.";
     }
 }

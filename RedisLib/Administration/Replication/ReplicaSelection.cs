@@ -3,7 +3,7 @@ namespace RedisLib.Administration.Replication;
 /// <summary>Selects the replica to promote in a failover, based on the roles and offsets that the nodes report.</summary>
 internal static class ReplicaSelection
 {
-    private const string RecoveryHint = "Restart the master, or run REPLICAOF NO ONE on the node that should become the master.";
+    private const string RecoveryHint = "Restart the primary, or run REPLICAOF NO ONE on the node that should become the primary.";
 
     /// <summary>
     /// Selects the replica to promote in a planned failover: the requested replica or, by default, the most up-to-date one.
@@ -26,7 +26,7 @@ internal static class ReplicaSelection
             null when candidates.Count > 0 => throw new RedisAdministrationException(
                 $"Every in-sync replica ({string.Join(", ", candidates)}) has a replica-priority of 0. "
                 + "Specify the replica to promote, or change its priority."),
-            null => throw new RedisAdministrationException("No replica is in sync with its master, so none can be promoted."),
+            null => throw new RedisAdministrationException("No replica is in sync with its primary, so none can be promoted."),
             { } endpoint when candidates.Contains(endpoint) => endpoint,
             _ => throw new RedisAdministrationException($"{requested} cannot be promoted because it is not an in-sync replica."),
         };
@@ -59,7 +59,7 @@ internal static class ReplicaSelection
         if (candidates.Count == 0)
         {
             throw new RedisAdministrationException(
-                $"No replica is known to have the master's data, so none can be promoted. {RecoveryHint}");
+                $"No replica is known to have the primary's data, so none can be promoted. {RecoveryHint}");
         }
 
         var best = candidates.MaxBy(report => report.Role!.Offset)!;

@@ -57,7 +57,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         if (holders.Count > 1 && !holders.All(_syncedNodes.Contains))
         {
             throw new RedisAdministrationException(
-                $"{string.Join(" and ", holders)} are masters with separate data, so replicating from one of them would erase the others. "
+                $"{string.Join(" and ", holders)} are primaries with separate data, so replicating from one would erase the others. "
                 + RecoveryHint);
         }
 
@@ -176,8 +176,8 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
     {
         var masters = reports.Where(report => report.Role?.Role == NodeRole.Master).ToList();
         return masters.Count <= 1 ? masters.FirstOrDefault() : throw new RedisAdministrationException(
-            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are masters, but a failover requires "
-            + $"exactly one master. {RecoveryHint}");
+            $"{string.Join(" and ", masters.Select(master => master.Endpoint))} are primaries, but a failover requires "
+            + $"exactly one primary. {RecoveryHint}");
     }
 
     /// <summary>Throws if any node would lose data by becoming a replica of the master. A new replica discards its own dataset.</summary>
@@ -255,7 +255,7 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
         .FirstOrDefault();
 
     private static string? GetSyncError(DataNodeReport report, RedisEndpoint master) => report.Endpoint == master
-        ? (report.Role!.Role == NodeRole.Master ? null : $"{master} is not a master")
+        ? (report.Role!.Role == NodeRole.Master ? null : $"{master} is not a primary")
         : report.Role!.Master != master ? $"{report.Endpoint} is not a replica of {master}"
         : report.Role.IsLinkUp ? null
         : $"{report.Endpoint} has not finished synchronizing with {master}";

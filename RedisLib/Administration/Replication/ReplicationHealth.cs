@@ -29,8 +29,8 @@ internal static class ReplicationHealth
         if (master is null)
         {
             problems.Insert(0, nodes.Exists(node => node.Role == NodeRole.Master)
-                ? "the master is unavailable"
-                : "no node is a master, so writes cannot be served");
+                ? "the primary is unavailable"
+                : "no node is a primary, so writes cannot be served");
         }
 
         var replicas = reports
@@ -80,12 +80,12 @@ internal static class ReplicationHealth
             { Role.Role: NodeRole.Master } when master is null =>
                 $"{report.Endpoint}: was replaced by a forced failover, so its data is outdated. Start or resume the promoted node",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: reports the master role, but so does {master}. If this persists, "
+                $"{report.Endpoint}: reports that it is the primary, but so does {master}. If this persists, "
                 + "run REPLICAOF on the node whose data should be discarded",
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
-                $"{report.Endpoint}: replicates from a second master, {report.Role.Master}, instead of {master}",
+                $"{report.Endpoint}: replicates from a second primary, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
-                $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
+                $"{report.Endpoint}: its link to the primary {report.Role.Master} is down",
             { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } =>
                 $"{report.Endpoint}: expected a data node, but its role is {report.Role.Role}",
             _ => null,

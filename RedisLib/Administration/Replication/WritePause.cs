@@ -67,7 +67,7 @@ internal sealed class WritePause : IAsyncDisposable
         catch (RedisAdministrationException failure) when (failure.InnerException is RedisServerException rejection)
         {
             throw new RedisAdministrationException(
-                $"{failure.Message.TrimEnd('.')}. The node keeps its role, because a master that steps down without pausing writes can "
+                $"{failure.Message.TrimEnd('.')}. The node keeps its role, because a primary that steps down without pausing writes can "
                 + "lose them. If CLIENT PAUSE is denied or renamed, allow it and try again.",
                 rejection);
         }
@@ -88,7 +88,7 @@ internal sealed class WritePause : IAsyncDisposable
         {
             throw new RedisAdministrationException(
                 $"{master} was not made a replica because it may have accepted writes since it was checked. "
-                + "Either it just became a master, or the nodes are responding slowly. Try again.");
+                + "Either it just became a primary, or the nodes are responding slowly. Try again.");
         }
     }
 

@@ -112,7 +112,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         var oldMaster = report?.Nodes.FirstOrDefault(node => node.Id == report.Myself?.MasterId);
         if (oldMaster is not { Slots: [var slots, ..] } || Array.Exists(reports, one => one.Myself?.Id == oldMaster.Id))
         {
-            throw new RedisAdministrationException($"{replica} can't be promoted by force unless its master is down.");
+            throw new RedisAdministrationException($"{replica} can't be promoted by force unless its primary is down.");
         }
 
         // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.

@@ -74,12 +74,12 @@ internal static class ClusterFailover
             var seen = report.Nodes.FirstOrDefault(node => node.Id == newMasterId);
             if (seen is null || !seen.Flags.Contains("master") || seen.Slots.Count == 0)
             {
-                return $"{report.Endpoint} does not recognize the new master yet";
+                return $"{report.Endpoint} does not recognize the new primary yet";
             }
 
             if (report.Myself!.Id == oldMasterId && report.Role is not { Role: NodeRole.Replica, IsLinkUp: true })
             {
-                return $"{report.Endpoint} is not replicating from the new master yet";
+                return $"{report.Endpoint} is not replicating from the new primary yet";
             }
         }
 

@@ -89,7 +89,7 @@ internal static class ClusterHealthEvaluator
             NodeRole.Replica,
             master,
             owner.Node?.Slots ?? [],
-            !isLinkUp ? $"{report.Endpoint}: its link to the master {master} is down"
+            !isLinkUp ? $"{report.Endpoint}: its link to the primary {master} is down"
             : !report.IsStateOk ? $"{report.Endpoint}: reports that the cluster is down (cluster_state:fail)"
             : null);
     }

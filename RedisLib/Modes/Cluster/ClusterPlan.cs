@@ -51,10 +51,10 @@ internal static class ClusterPlan
                 : !report.IsStateOk ? $"{report.Endpoint} reports that the cluster is down"
                 : reports.FirstOrDefault(other => !Knows(report, other)) is { } unknown
                     ? $"{report.Endpoint} has not discovered {unknown.Endpoint} yet"
-                : IsUnassigned(myself) ? $"{report.Endpoint} has neither slots nor a master"
-                : IsOrphan(report, reports) ? $"{report.Endpoint} is a replica of a lost master and has not been promoted yet"
-                : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not synchronized with its master yet"
-                : HasOutdatedEpoch(report, reports) ? $"{report.Endpoint} does not have its master's configuration epoch yet"
+                : IsUnassigned(myself) ? $"{report.Endpoint} has neither slots nor a primary"
+                : IsOrphan(report, reports) ? $"{report.Endpoint} is a replica of a lost primary and has not been promoted yet"
+                : report.Role is not { IsLinkUp: true } ? $"{report.Endpoint} has not synchronized with its primary yet"
+                : HasOutdatedEpoch(report, reports) ? $"{report.Endpoint} does not have its primary's configuration epoch yet"
                 : null);
             if (problem is not null)
             {
@@ -101,7 +101,7 @@ internal static class ClusterPlan
             .SelectMany(slots => Gaps(slots, isServed))
             .ToList();
         return lost.Count == 0 ? null
-            : $"the slots {string.Join(", ", lost)} belong to a master that is no longer in the cluster and has no replica. "
+            : $"the slots {string.Join(", ", lost)} belong to a primary that is no longer in the cluster and has no replica. "
             + "Restore its data directory and restart it, or delete the data on all nodes to start with an empty cluster";
     }
 
@@ -295,7 +295,7 @@ internal static class ClusterPlan
         var best = orphans.MaxBy(orphan => (orphan.Copy.Offset, orphan.Copy.Keys));
         return !orphans.Exists(orphan => orphan.Copy.MayHaveMoreThan(best.Copy)) ? best.Report : throw new RedisAdministrationException(
             $"{string.Join(" and ", orphans.Select(orphan => $"{orphan.Report.Endpoint} ({orphan.Copy.Keys} keys)"))} "
-            + "are replicas of a lost master, and the most up-to-date replica cannot be determined. "
+            + "are replicas of a lost primary, and the most up-to-date replica cannot be determined. "
             + "Run CLUSTER FAILOVER FORCE on the replica that you want to keep. The others will discard their data.");
     }
 

@@ -91,7 +91,7 @@ internal sealed class MovePlanner(IReshardNodes nodes, TemporarySettings setting
                 if (required > target.Nodes.Count)
                 {
                     throw new RedisAdministrationException(
-                        $"{target.Endpoint} rejects writes because its min-replicas-to-write is {required}. After a restart, a master has "
+                        $"{target.Endpoint} rejects writes because its min-replicas-to-write is {required}. After a restart, a primary has "
                         + "this value until its role is confirmed.");
                 }
 

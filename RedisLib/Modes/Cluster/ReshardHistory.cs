@@ -87,7 +87,7 @@ internal sealed class ReshardHistory
 
                 if (node.Endpoint != PlannedMaster)
                 {
-                    var old = node.Nodes.FirstOrDefault(one => one.Id == oldId)?.Endpoint?.ToString() ?? "A master";
+                    var old = node.Nodes.FirstOrDefault(one => one.Id == oldId)?.Endpoint?.ToString() ?? "A primary";
                     Warn($"{old} failed over to {node.Endpoint} during the resize. Recent writes and recently moved keys may be lost.");
                 }
             }

@@ -102,7 +102,7 @@ internal sealed class ReshardPlan
         var outdated = _up.Find(node => node.Myself!.MasterId is null && _owners.Exists(owner => !ReferenceEquals(owner, node)
             && (node.Myself.ConfigEpoch == owner.Myself!.ConfigEpoch
                 || node.Nodes.First(seen => seen.Id == owner.Myself.Id).ConfigEpoch != owner.Myself.ConfigEpoch)));
-        var reason = !IsCovered ? _down.FirstOrDefault()?.Error ?? "not every slot has exactly one master"
+        var reason = !IsCovered ? _down.FirstOrDefault()?.Error ?? "not every slot has exactly one primary"
             : outdated is null ? null
             : $"{outdated.Endpoint} does not have the current epochs yet";
         return reason is null ? null : new(reason);
@@ -168,6 +168,6 @@ internal sealed class ReshardPlan
 
     private ReshardStep.Wait? WaitForReplicas(IEnumerable<ClusterNodeReport> masters) =>
         masters.SelectMany(GetStayingReplicas).FirstOrDefault(replica => !replica.Role!.IsLinkUp) is { } syncing
-            ? new($"{syncing.Endpoint} has not synchronized with its master yet")
+            ? new($"{syncing.Endpoint} has not synchronized with its primary yet")
             : null;
 }

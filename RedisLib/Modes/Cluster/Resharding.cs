@@ -221,7 +221,7 @@ internal sealed class Resharding
         return displaced == 0 && !HasOpenSlots && error is null
             ? "The resize was rolled back."
             : $"The rollback is incomplete, with {displaced} slots on their new shards{(HasOpenSlots ? " and a slot open" : null)}: "
-                + (error ?? "their old master has become a replica.");
+                + (error ?? "their old primary has become a replica.");
     }
 
     /// <summary>Restores the settings, and reports the failovers and evictions that happened.</summary>

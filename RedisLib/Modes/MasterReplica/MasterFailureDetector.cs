@@ -38,9 +38,9 @@ internal static class MasterFailureDetector
             if (deadline.HasPassed)
             {
                 throw new RedisAdministrationException(
-                    $"The master {unresponsive} has not responded for {Timeout.TotalSeconds:F0} s but may still be running. "
+                    $"The primary {unresponsive} has not responded for {Timeout.TotalSeconds:F0} s but may still be running. "
                     + "It could still accept writes, which would be lost if a replica were promoted. "
-                    + "Resume or stop the master, and then retry the failover. Last error: "
+                    + "Resume or stop the primary, and then retry the failover. Last error: "
                     + $"{Array.Find(reports, report => report.Endpoint == unresponsive)?.Error ?? "none"}");
             }
 

@@ -26,7 +26,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         var master = _replaced.IsEmpty
             ? await _replication.ChooseMasterAsync(_lastMaster, cancellationToken).ConfigureAwait(false)
             : (await ReadMasterAsync(cancellationToken).ConfigureAwait(false)).Master?.Endpoint
-                ?? throw new RedisAdministrationException($"{_lastMaster} was promoted by force, but isn't responding as the master.");
+                ?? throw new RedisAdministrationException($"{_lastMaster} was promoted by force, but isn't responding as the primary.");
         await _replication.FollowAsync(master, cancellationToken).ConfigureAwait(false);
         await _replication.WaitUntilSyncedAsync(master, AdministeredNodes.StepTimeout, cancellationToken).ConfigureAwait(false);
         _lastMaster = master;
@@ -67,7 +67,7 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         }
         else if (!await _handover.TryRunAsync(intent, Handover.CatchUpTimeout).ConfigureAwait(false))
         {
-            throw new RedisAdministrationException($"{target} didn't catch up in time, so {oldMaster} is still the master.");
+            throw new RedisAdministrationException($"{target} didn't catch up in time, so {oldMaster} is still the primary.");
         }
 
         _lastMaster = target;
@@ -124,8 +124,8 @@ internal sealed class MasterReplicaAdministrator(TopologySpecification specifica
         var report = Array.Find(reports, one => one.Endpoint == node);
         var error = report is null ? "it isn't a node of this topology"
             : report.Role is null ? $"it isn't responding ({report.Error})"
-            : found is null ? "the master isn't responding. Start or resume the master first"
-            : found.Endpoint == node ? "it is the current master. To replace the master, perform a failover"
+            : found is null ? "the primary isn't responding. Start or resume the primary first"
+            : found.Endpoint == node ? "it is the current primary. To replace the primary, perform a failover"
             : null;
         var master = error is null ? found!.Endpoint : throw new RedisAdministrationException($"{node} can't be demoted because {error}.");
         if (report!.Role!.Master != master)

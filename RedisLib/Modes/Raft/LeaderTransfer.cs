@@ -22,8 +22,8 @@ internal static class LeaderTransfer
 
         return candidates.Find(report => report.Endpoint == endpoint)
             ?? throw new RedisAdministrationException(endpoint == leader.Endpoint
-                ? $"{endpoint} is already the leader."
-                : $"{endpoint} cannot become the leader because it is not a reachable voting follower.");
+                ? $"{endpoint} is already the primary."
+                : $"{endpoint} cannot become the primary because it is not a reachable voting follower.");
     }
 
     /// <summary>
@@ -35,11 +35,11 @@ internal static class LeaderTransfer
     {
         var leader = RaftHealthEvaluator.FindLeader(reports);
         return leader is not { IsServing: true } || leader.Endpoint != target
-            ? $"{target} is not the leader yet"
+            ? $"{target} is not the primary yet"
             : reports.FirstOrDefault(
                 report =>
                     report.Info is { IsMember: true } && report != leader && !RaftHealthEvaluator.IsFollower(report, leader)) is { } late
-                ? $"{late.Endpoint} does not recognize the new leader yet"
+                ? $"{late.Endpoint} does not recognize the new primary yet"
                 : null;
     }
 }

@@ -108,7 +108,7 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
                     : RaftHealthEvaluator.Describe(reports).ProblemText;
             },
             AdministeredNodes.FailoverTimeout,
-            "finding the leader",
+            "finding the primary",
             cancellationToken).ConfigureAwait(false);
         return (RaftHealthEvaluator.FindLeader(reports)!, reports);
     }

@@ -61,14 +61,14 @@ internal static class RaftHealthEvaluator
     {
         if (leader is not null)
         {
-            return $"{leader.Endpoint} is the leader but is not ready to serve reads and writes yet";
+            return $"{leader.Endpoint} is the primary but is not ready to serve reads and writes yet";
         }
 
         var elsewhere = reports.Select(report => report.Info?.LeaderEndpoint)
             .FirstOrDefault(endpoint => endpoint is not null && reports.All(report => report.Endpoint != endpoint));
         return elsewhere is null
-            ? "the group has no leader, so it cannot serve reads or writes"
-            : $"the leader is {elsewhere}, which is not one of the known nodes";
+            ? "the group has no primary, so it cannot serve reads or writes"
+            : $"the primary is {elsewhere}, which is not one of the known nodes";
     }
 
     /// <summary>Returns the problems that are visible only in the leader's peer list, such as unreachable peers.</summary>
@@ -81,7 +81,7 @@ internal static class RaftHealthEvaluator
             var isUnresponsive = reports.Any(report => report.Info is null && report.Endpoint == name);
             if (!peer.IsConnected && !isUnresponsive)
             {
-                yield return $"{name}: is unreachable from the leader {leader.Endpoint}";
+                yield return $"{name}: is unreachable from the primary {leader.Endpoint}";
             }
             else if (!peer.IsVoting && own is null)
             {
@@ -107,7 +107,7 @@ internal static class RaftHealthEvaluator
             { State: "loading" } => "is loading its log",
             _ when leader is not null && !IsInSameGroup(report, leader) => $"belongs to a different Raft group than {leader.Endpoint}",
             { IsLeader: true } when !isLeader => $"claims leadership in term {info.Term}, but {leader!.Endpoint} was elected later",
-            { IsLeader: false } when leader is null || info.LeaderId != leader.Info!.Id => "is not following a leader",
+            { IsLeader: false } when leader is null || info.LeaderId != leader.Info!.Id => "is not following a primary",
             { IsVoting: false } => "is catching up and is not a voter yet",
             _ => null,
         };

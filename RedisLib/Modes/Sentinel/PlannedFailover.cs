@@ -120,7 +120,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
             && !(await steps.TryHoldAsync(isMasterDown: false).ConfigureAwait(false)
                 && await _handover.TryRunAsync(intent, 2 * Handover.CatchUpTimeout).ConfigureAwait(false)))
         {
-            throw new RedisAdministrationException($"{intent.NewMaster} didn't catch up, so {intent.OldMaster} is still the master.");
+            throw new RedisAdministrationException($"{intent.NewMaster} didn't catch up, so {intent.OldMaster} is still the primary.");
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
                 }
 
                 return Array.Exists(reports, IsOutdated) || Array.TrueForAll(reports, report => report.Master is null)
-                    ? $"the sentinels don't report {intent.NewMaster} as the master yet"
+                    ? $"the sentinels don't report {intent.NewMaster} as the primary yet"
                     : null;
             },
             AdministeredNodes.FailoverTimeout,

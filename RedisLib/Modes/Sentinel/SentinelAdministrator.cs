@@ -108,12 +108,12 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             {
                 return newest.Master!.ConfigEpoch > initial.Master!.ConfigEpoch
                     ? new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true)
-                    : throw new RedisAdministrationException("The sentinels don't agree on the master yet. Try again.");
+                    : throw new RedisAdministrationException("The sentinels don't agree on the primary yet. Try again.");
             }
 
             if (Array.Find(roles, node => node.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master)
             {
-                throw new RedisAdministrationException($"The master {oldMaster} is responding. Perform a normal failover instead.");
+                throw new RedisAdministrationException($"The primary {oldMaster} is responding. Perform a normal failover instead.");
             }
 
             _ = ReplicaSelection.ChooseForced(roles, replica);
@@ -122,7 +122,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             if (!await _hello.AnnounceAsync(replica, sentinels, _ => true).ConfigureAwait(false))
             {
                 throw new RedisAdministrationException(
-                    $"The sentinels didn't accept {replica} as the master, because they didn't respond or started their own failover.");
+                    $"The sentinels didn't accept {replica} as the primary, because they didn't respond or started their own failover.");
             }
 
             await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);
@@ -167,7 +167,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
     private SentinelReport FindNewest(SentinelReport[] sentinels) => SentinelHealthEvaluator.FindNewest(sentinels)
         ?? throw new RedisAdministrationException(
-            $"No sentinel reports the master '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
+            $"No sentinel reports the primary '{specification.ServiceName}': {sentinels.FirstOrDefault()?.Error}");
 
     private Task<SentinelReport[]> ReadSentinelsForChangeAsync(IEnumerable<RedisEndpoint> required, CancellationToken cancellationToken) =>
         nodes.ReadForChangeAsync(
@@ -205,7 +205,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         if (!Array.Exists(roles, node => node.Endpoint == report.CurrentMaster && node.Role?.Role == NodeRole.Master))
         {
             // A sentinel discovers replicas only through the master. If it were reset now, it would have none to promote.
-            return $"the master {report.CurrentMaster} is not responding";
+            return $"the primary {report.CurrentMaster} is not responding";
         }
 
         var connected = roles.SelectMany(node => node.Role?.Replicas ?? []);

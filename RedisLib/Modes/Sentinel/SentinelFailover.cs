@@ -39,7 +39,7 @@ internal static class SentinelFailover
         var newMaster = SentinelHealthEvaluator.FindNewest(sentinels)?.CurrentMaster;
         if (newMaster is null || newMaster == oldMaster)
         {
-            return $"the sentinels still report {oldMaster} as the master";
+            return $"the sentinels still report {oldMaster} as the primary";
         }
 
         var late = sentinels.Where(report => report.Master is not null).FirstOrDefault(report =>

@@ -33,7 +33,7 @@ internal static class SentinelHealthEvaluator
         var problems = replication.Problems.Concat(watchers.Where(node => node.Problem is not null).Select(node => node.Problem!)).ToList();
         if (newest is not null && replication.Masters is [var master] && master != newest.CurrentMaster)
         {
-            problems.Add($"the sentinels report {newest.CurrentMaster} as the master, but {master} is acting as the master");
+            problems.Add($"the sentinels report {newest.CurrentMaster} as the primary, but {master} is acting as the primary");
         }
 
         var responding = sentinels.Count(report => report.Error is null);
@@ -65,8 +65,8 @@ internal static class SentinelHealthEvaluator
         var upReplicas = report.Replicas.Count(replica => !replica.IsDown);
         var upSentinels = report.Sentinels.Count(sentinel => !sentinel.IsDown);
         return report.CurrentMaster != newest!.CurrentMaster
-            ? $"{report.Endpoint}: reports {report.CurrentMaster} as the master, but other sentinels report {newest.CurrentMaster}"
-            : report.Master.IsDown ? $"{report.Endpoint}: reports that the master {report.CurrentMaster} is down"
+            ? $"{report.Endpoint}: reports {report.CurrentMaster} as the primary, but other sentinels report {newest.CurrentMaster}"
+            : report.Master.IsDown ? $"{report.Endpoint}: reports that the primary {report.CurrentMaster} is down"
             : (report.Master.IsMuted && !report.IsFailingOver) || report.Master.IsHeld
                 || report.Master.Number("down-after-milliseconds") == held
                 ? $"{report.Endpoint}: automatic failover is suspended for a planned failover or stop"

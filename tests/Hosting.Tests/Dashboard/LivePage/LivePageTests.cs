@@ -110,7 +110,7 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
         await Page.WaitForTopologyAsync(topology => topology.Nodes[1].Link?.State == "cut");
 
         await shared.Application.RunAsync("cache-2", "REPLICAOF", "NO", "ONE");
-        var split = await Page.WaitForTopologyAsync(topology => topology.Status == "2 masters");
+        var split = await Page.WaitForTopologyAsync(topology => topology.Status == "2 primaries");
         Assert.Equal(["master", "master"], split.Nodes.Select(node => node.Role));
         Assert.Contains("partitioned", split.Nodes[0].Faults);
 

@@ -45,7 +45,7 @@ public sealed class ForcedFailoverRunTests
 
         await using var second = await TestApplication.BeginAsync(builder => Add(builder));
         await second.WaitForPropertyAsync(
-            "cache", NodeStatus.TopologyProperty, text => text?.Contains("masters with separate data", StringComparison.Ordinal) == true);
+            "cache", NodeStatus.TopologyProperty, text => text?.Contains("primaries with separate data", StringComparison.Ordinal) == true);
         await AssertBothKeptAsync(second);
 
         static async Task AssertBothKeptAsync(TestApplication application)
@@ -108,7 +108,7 @@ public sealed class ForcedFailoverRunTests
             Timeout);
         Assert.Equal("1", (await application.RunAsync(promoted, "GET", "after")).AsString());
         await AssertFailsAsync(application, "cache-1", OperatorCommands.Demote, "Run 'heal' first.");
-        await AssertFailsAsync(application, promoted, OperatorCommands.Demote, "it is the current master");
+        await AssertFailsAsync(application, promoted, OperatorCommands.Demote, "it is the current primary");
 
         await application.ExecuteAsync("cache", FaultCommands.Heal);
         Assert.Equal("lost", (await application.RunAsync("cache-1", "GET", "key")).AsString());

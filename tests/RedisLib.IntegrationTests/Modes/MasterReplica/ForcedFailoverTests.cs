@@ -24,7 +24,7 @@ public sealed class ForcedFailoverTests
         await AssertFailsAsync("holds data that", administrator.FormAsync(None));
         var statistics = await topology.RunAsync(old, RedisCommand.Create("INFO", "commandstats"));
         Assert.DoesNotContain("client|pause", statistics.AsString(), StringComparison.Ordinal);
-        await AssertFailsAsync("it is the current master", administrator.DemoteAsync(promoted, None));
+        await AssertFailsAsync("it is the current primary", administrator.DemoteAsync(promoted, None));
         await AssertFailsAsync("isn't a node of this topology", administrator.DemoteAsync(old with { Port = 1 }, None));
         Assert.True(await HasKeyAsync(topology, old, "lost"));
 
@@ -75,7 +75,7 @@ public sealed class ForcedFailoverTests
         await topology.Server(first.NewMaster).KillAsync();
 
         Assert.Empty((await administrator.DescribeAsync(None)).Masters);
-        await AssertFailsAsync("the master isn't responding", administrator.DemoteAsync(first.OldMaster, None));
+        await AssertFailsAsync("the primary isn't responding", administrator.DemoteAsync(first.OldMaster, None));
         await AssertFailsAsync("was replaced by a forced failover", administrator.FailOverAsync(null, None));
         Assert.Equal(remaining, (await administrator.ForceFailOverAsync(null, None)).NewMaster);
         await administrator.DemoteAsync(first.OldMaster, None);

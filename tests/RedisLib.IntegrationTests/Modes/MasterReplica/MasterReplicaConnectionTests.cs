@@ -128,7 +128,7 @@ public sealed class MasterReplicaConnectionTests
         await topology.WriteToAnotherMasterAsync(old);
         await topology.Server(old).RestartAsync();
         await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem =>
-            problem.StartsWith($"{old}: reports the master role", StringComparison.Ordinal)));
+            problem.StartsWith($"{old}: reports that it is the primary", StringComparison.Ordinal)));
 
         await using var master = new NodeConnection(new() { Endpoint = now });
         await master.WaitUntilConnectedAsync();
@@ -153,7 +153,7 @@ public sealed class MasterReplicaConnectionTests
 
         old.Resume();
         await Eventually.Is(async () => (await topology.Connection.DescribeAsync()).Problems.Any(problem =>
-            problem.StartsWith($"{old.Endpoint}: reports the master role", StringComparison.Ordinal)));
+            problem.StartsWith($"{old.Endpoint}: reports that it is the primary", StringComparison.Ordinal)));
         for (var i = 0; i < 100; i++)
         {
             Assert.Equal(now.Endpoint, (await topology.WriteAsync($"new:{i}", "value")).ServedBy);

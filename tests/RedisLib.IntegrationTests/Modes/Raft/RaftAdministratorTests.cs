@@ -174,7 +174,7 @@ public sealed class RaftAdministratorTests
         Assert.NotEqual(third, any.NewMaster);
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(() =>
             administrator.FailOverAsync(any.NewMaster, CancellationToken.None));
-        Assert.Contains("is already the leader", error.Message, StringComparison.Ordinal);
+        Assert.Contains("is already the primary", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

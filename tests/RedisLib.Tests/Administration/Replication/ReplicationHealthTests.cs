@@ -24,7 +24,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
         Assert.Empty(description.Masters);
-        Assert.Contains("no node is a master", description.Problems[0], StringComparison.Ordinal);
+        Assert.Contains("no node is a primary", description.Problems[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Contains(
-            description.Problems, problem => problem.StartsWith("h:2: its link to the master h:1 is down", StringComparison.Ordinal));
+            description.Problems, problem => problem.StartsWith("h:2: its link to the primary h:1 is down", StringComparison.Ordinal));
         Assert.Contains("h:3 is silent", description.Problems);
         Assert.Equal(NodeRole.Unknown, description.Nodes[2].Role);
     }
@@ -46,7 +46,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal([At(2)], description.Masters);
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains(description.Problems, problem => problem.StartsWith("h:1: reports the master role", StringComparison.Ordinal));
+        Assert.StartsWith("h:1: reports that it is the primary", Assert.Single(description.Problems), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal([At(1)], description.Masters);
         Assert.Equal([At(2)], description.Replicas);
-        Assert.Contains("h:3: replicates from a second master, h:4, instead of h:1", description.Problems);
+        Assert.Contains("h:3: replicates from a second primary, h:4, instead of h:1", description.Problems);
     }
 
     [Fact]

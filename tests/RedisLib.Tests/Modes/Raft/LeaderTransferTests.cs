@@ -28,7 +28,7 @@ public sealed class LeaderTransferTests
         foreach (var port in new[] { 2, 3, 4 })
         {
             Assert.Contains(
-                $"h:{port} cannot become the leader",
+                $"h:{port} cannot become the primary",
                 Assert.Throws<RedisAdministrationException>(() => Choose(port, others)).Message,
                 StringComparison.Ordinal);
         }
@@ -42,7 +42,7 @@ public sealed class LeaderTransferTests
     [Fact]
     public void A_transfer_to_the_current_leader_is_rejected() =>
         Assert.Contains(
-            "h:1 is already the leader",
+            "h:1 is already the primary",
             Assert.Throws<RedisAdministrationException>(() => Choose(1, Follower(2, of: 1))).Message,
             StringComparison.Ordinal);
 
@@ -51,11 +51,11 @@ public sealed class LeaderTransferTests
     {
         RaftNodeReport now = Leader(2, 1, 3).With(info => info with { Term = 2 });
 
-        Assert.Equal("h:2 is not the leader yet", LeaderTransfer.GetPendingReason([Leader(1, 2), Follower(2, of: 1, 1)], At(2)));
+        Assert.Equal("h:2 is not the primary yet", LeaderTransfer.GetPendingReason([Leader(1, 2), Follower(2, of: 1, 1)], At(2)));
         Assert.Equal(
-            "h:2 is not the leader yet", LeaderTransfer.GetPendingReason([Follower(1, of: 2, 2), now with { IsServing = false }], At(2)));
+            "h:2 is not the primary yet", LeaderTransfer.GetPendingReason([Follower(1, of: 2, 2), now with { IsServing = false }], At(2)));
         Assert.Equal(
-            "h:3 does not recognize the new leader yet",
+            "h:3 does not recognize the new primary yet",
             LeaderTransfer.GetPendingReason([Follower(1, of: 2, 2, 3), now, Follower(3, of: 1, 1, 2)], At(2)));
         Assert.Null(LeaderTransfer.GetPendingReason([Follower(1, of: 2, 2, 3), now, Unresponsive(3)], At(2)));
     }

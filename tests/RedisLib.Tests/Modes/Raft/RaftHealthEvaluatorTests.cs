@@ -39,7 +39,7 @@ public sealed class RaftHealthEvaluatorTests
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
         Assert.Empty(description.Masters);
         Assert.Empty(description.Replicas);
-        Assert.StartsWith("the group has no leader", description.Problems[0], StringComparison.Ordinal);
+        Assert.StartsWith("the group has no primary", description.Problems[0], StringComparison.Ordinal);
         Assert.Null(description.Nodes[1].Raft!.Lag);
     }
 
@@ -77,7 +77,7 @@ public sealed class RaftHealthEvaluatorTests
     {
         var leader = Leader(1, 2).With(info => info with { Peers = [info.Peers[0] with { IsConnected = false }] });
 
-        Assert.Equal(["h:2: is unreachable from the leader h:1"], RaftHealthEvaluator.Describe([leader, Follower(2, of: 1, 1)]).Problems);
+        Assert.Equal(["h:2: is unreachable from the primary h:1"], RaftHealthEvaluator.Describe([leader, Follower(2, of: 1, 1)]).Problems);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class RaftHealthEvaluatorTests
 
     [Fact]
     public void A_leader_that_is_not_a_known_node_is_reported() => Assert.StartsWith(
-        "the leader is h:3, which is not one of the known nodes",
+        "the primary is h:3, which is not one of the known nodes",
         RaftHealthEvaluator.Describe([Follower(1, of: 3, 2, 3), Follower(2, of: 3, 1, 3)]).Problems[0],
         StringComparison.Ordinal);
 

@@ -54,7 +54,7 @@ public sealed class SentinelHealthEvaluatorTests
 
         var description = SentinelHealthEvaluator.Describe(DataNodes, [Watching(11), Watching(12), late]);
 
-        Assert.Equal(["h:13: reports h:2 as the master, but other sentinels report h:1"], description.Problems);
+        Assert.Equal(["h:13: reports h:2 as the primary, but other sentinels report h:1"], description.Problems);
     }
 
     [Fact]
@@ -64,11 +64,11 @@ public sealed class SentinelHealthEvaluatorTests
             [Replica(1, of: 2), Master(2, 1, 3), Replica(3, of: 2)], [Watching(11), Watching(12), Watching(13)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains("the sentinels report h:1 as the master, but h:2 is acting as the master", description.Problems);
+        Assert.Contains("the sentinels report h:1 as the primary, but h:2 is acting as the primary", description.Problems);
     }
 
     [Theory]
-    [InlineData("master,s_down", 2, 2, "reports that the master h:1 is down")]
+    [InlineData("master,s_down", 2, 2, "reports that the primary h:1 is down")]
     [InlineData("master", 1, 2, "sees 1 of 2 replicas")]
     [InlineData("master", 2, 1, "sees 1 of 2 other sentinels")]
     public void Nodes_that_a_sentinel_cannot_see_are_reported(string masterFlags, int replicas, int others, string problem)
