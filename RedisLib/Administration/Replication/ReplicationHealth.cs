@@ -24,7 +24,7 @@ internal static class ReplicationHealth
     /// <summary>Describes the topology with the given node as its master, or without a master if the node is null.</summary>
     public static TopologyDescription DescribeWithMaster(RedisMode mode, IReadOnlyList<DataNodeReport> reports, DataNodeReport? master)
     {
-        var nodes = reports.Select(report => Describe(report, master?.Endpoint, reports)).ToList();
+        var nodes = reports.Select(report => Describe(mode, report, master?.Endpoint, reports)).ToList();
         var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
         if (master is null)
         {
@@ -72,7 +72,19 @@ internal static class ReplicationHealth
     /// </summary>
     private static bool MayBePromoted(RoleReply role) => role is { Role: NodeRole.Master, Offset: > 0 };
 
-    private static NodeDescription Describe(DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    /// <summary>Returns what to expect or do about a second master. It advises a manual repair only if nothing else will help.</summary>
+    /// <remarks>The nodes aren't queried at the same instant, so during a failover the old master can still list the new one.</remarks>
+    private static string GetAdvice(RedisMode mode, DataNodeReport second, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    {
+        var first = reports.First(report => report.Endpoint == master);
+        return mode == RedisMode.Sentinel ? "The sentinels will make one of them a replica"
+            : second.Role!.Replicas.Contains(first.Endpoint) || first.Role!.Replicas.Contains(second.Endpoint)
+                ? "A failover may be in progress"
+            : "If this persists, run REPLICAOF on the node whose data should be discarded";
+    }
+
+    private static NodeDescription Describe(
+        RedisMode mode, DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
     {
         var problem = report switch
         {
@@ -80,8 +92,7 @@ internal static class ReplicationHealth
             { Role.Role: NodeRole.Master } when master is null =>
                 $"{report.Endpoint}: was replaced by a forced failover, so its data is outdated. Start or resume the promoted node",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: reports that it is the primary, but so does {master}. If this persists, "
-                + "run REPLICAOF on the node whose data should be discarded",
+                $"{report.Endpoint}: reports that it is the primary, but so does {master}. {GetAdvice(mode, report, master, reports)}",
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
                 $"{report.Endpoint}: replicates from a second primary, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
