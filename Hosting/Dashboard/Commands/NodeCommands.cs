@@ -25,7 +25,7 @@ internal static class NodeCommands
         ICustomCommands.For(topology.Resource).AddNodeCommands(node, topology);
         node.AddCommand(CommandNames.Kill, "Kill", context => KillAsync(context, topology, node.Resource), new CommandOptions
         {
-            Description = "Kills the server immediately to simulate a crash.",
+            Description = KillOutcome.GetDescription(topology.Resource, topology.Plan.Shape.HasReplicas, node.Resource.IsSentinel),
             ConfirmationMessage = $"Kill {node.Resource.Name}? {topology.Resource.CrashWarning}",
             IconName = "Flash",
             UpdateState = WhenRunning,
@@ -73,6 +73,7 @@ internal static class NodeCommands
     private static async Task<ExecuteCommandResult> KillAsync(
         ExecuteCommandContext context, RunningTopology topology, IRedisNodeResource node)
     {
+        var wasPrimary = topology.Controller.GetNodeDescription(node.Name)?.Role == NodeRole.Master;
         if (await NodeSignals.SendAsync(topology, node, NodeSignal.Kill, context.CancellationToken).ConfigureAwait(false) is { } error)
         {
             return CommandResults.Failure(error);
@@ -83,7 +84,7 @@ internal static class NodeCommands
         var notifications = topology.Services.Notifications;
         await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, timeout.Token).ConfigureAwait(false);
         await topology.Controller.ClearFaultsAsync(node).ConfigureAwait(false);
-        return CommandResults.Success($"{node.Name} was killed");
+        return CommandResults.Success(KillOutcome.GetResult(topology.Resource, topology.Plan.Shape.HasReplicas, node, wasPrimary));
     }
 
     private static async Task<ExecuteCommandResult> PauseAsync(

@@ -74,7 +74,11 @@ internal static class TopologyCommands
             var loss = result.MayHaveLostWrites
                 ? $"Any writes that {before} acknowledged but hadn't replicated to {now} were lost"
                 : "No writes were lost";
-            return CommandResults.Success($"{now} is now the primary. {loss}.", $"""
+            var replica = topology.Resource.RoleNames.Replica;
+            var next = controller.GetNodeDescription(before)?.Role == NodeRole.Replica
+                ? $"{before} is now a {replica}"
+                : $"If {before} is stopped, use Start to bring it back as a {replica}";
+            return CommandResults.Success($"{now} is now the primary. {loss}. {next}.", $"""
                 | | node | address |
                 | --- | --- | --- |
                 | previous primary | {before} | {result.OldMaster} |

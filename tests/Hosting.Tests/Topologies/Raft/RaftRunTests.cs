@@ -47,7 +47,7 @@ public sealed class RaftRunTests
 
         var now = await LeaderAsync(application);
         Assert.NotEqual(before, now);
-        Assert.Equal($"{now} is now the primary. No writes were lost.", result.Message);
+        Assert.Matches($@"^{now} is now the primary\. No writes were lost\. cache-\d is now a follower\.$", result.Message);
         Assert.Equal("follower", await application.PropertyAsync(before, NodeStatus.RoleProperty));
         Assert.Equal("value", (await application.RunAsync(now, "GET", "key")).AsString());
     }
