@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Control.Status;
@@ -11,6 +12,8 @@ internal static class OperatorCommands
     public const string ForceFailOver = "force-fail-over";
     public const string Demote = "demote";
 
+    private const string BestReplica = "The most up-to-date replica";
+
     public static void AddToTopology(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology)
     {
         if (!topology.Plan.Shape.HasReplicas)
@@ -18,6 +21,7 @@ internal static class OperatorCommands
             return;
         }
 
+        var loading = new InputLoadOptions { LoadCallback = context => LoadReplicasAsync(context, topology) };
         builder.AddCommand(ForceFailOver, "Force failover", context => ForceFailOverAsync(context, topology), new CommandOptions
         {
             Description = topology.Resource.NeedsOperator
@@ -27,7 +31,7 @@ internal static class OperatorCommands
                 + (topology.Resource.NeedsOperator ? ", and so will all writes that the old primary accepts until you demote it." : ".")
                 + " Deleted keys can reappear.",
             IconName = "Warning",
-            Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", "The most up-to-date replica")],
+            Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", BestReplica, loading)],
             UpdateState = TopologyCommands.WhenRunning,
         });
     }
@@ -47,6 +51,29 @@ internal static class OperatorCommands
             UpdateState = context =>
                 IsSecondMaster(context.ResourceSnapshot) ? NodeCommands.WhenRunning(context) : ResourceCommandState.Hidden,
         });
+    }
+
+    /// <summary>
+    /// Returns the options for the replica to promote by force. A replica must be responding and, in a topology that fails over
+    /// automatically, its primary must be down.
+    /// </summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> GetReplicaOptions(RunningTopology topology, TopologyDescription? observed)
+    {
+        var nodes = observed?.Nodes ?? [];
+        var down = nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => (RedisEndpoint?)node.Endpoint);
+        return NodeArgument.GetOptions(
+            BestReplica,
+            from node in nodes
+            where node.Role == NodeRole.Replica && (topology.Resource.NeedsOperator || down.Contains(node.MasterEndpoint))
+            select topology.Controller.GetName(node.Endpoint));
+    }
+
+    /// <summary>Queries the nodes instead of using the last observation, because a script can kill the primary just before.</summary>
+    private static async Task LoadReplicasAsync(LoadInputContext context, RunningTopology topology)
+    {
+        var controller = topology.Controller;
+        var observed = controller.Description is null ? null : await controller.PollAsync(context.CancellationToken).ConfigureAwait(false);
+        context.Input.Options = GetReplicaOptions(topology, observed);
     }
 
     private static bool IsSecondMaster(CustomResourceSnapshot snapshot) =>

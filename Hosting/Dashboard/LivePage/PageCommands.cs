@@ -17,6 +17,7 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
             Description = command.DisplayDescription,
             Confirmation = command.ConfirmationMessage,
             IsEnabled = command.State == ResourceCommandState.Enabled,
+            IsRecovery = IsRecovery(command),
             Arguments = command.Arguments.Select(input => new
             {
                 input.Name,
@@ -24,7 +25,7 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
                 Type = input.InputType,
                 Value = input.InputType == InputType.SecretText ? null : input.Value,
                 input.Required,
-                input.Options,
+                Options = GetOptions(resource, command, input),
             }),
         }));
 
@@ -48,16 +49,22 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
 
         var arguments = new InteractionInputCollection([.. command.Arguments.Select(input => WithValue(input, values))]);
         var result = await services.Commands.ExecuteCommandAsync(resource, commandName, arguments, cancellationToken).ConfigureAwait(false);
+
+        // A command can repeat its message as data for the Aspire CLI, which doesn't print success messages.
         return ApiResponse.Ok(new
         {
             result.Success,
             CommandMessages.EnsureMessage(result, commandName, resource).Message,
-            Details = result.Data?.Value,
+            Details = result.Data?.Value == result.Message ? null : result.Data?.Value,
         });
     }
 
     private static ApiResponse NotFound(string name) =>
         ApiResponse.Error(StatusCodes.Status404NotFound, $"There is no topology or node named '{name}'.");
+
+    private static bool IsRecovery(ResourceCommandSnapshot command) =>
+        command.State == ResourceCommandState.Enabled
+        && (command.Name == KnownResourceCommands.StartCommand || command.Name == CommandNames.Resume);
 
     /// <summary>Copies an argument, because its definition is shared by all invocations of the command.</summary>
     private static InteractionInput WithValue(InteractionInput input, IReadOnlyDictionary<string, string?> values) => new()
@@ -72,18 +79,26 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
         Value = values.GetValueOrDefault(input.Name) ?? input.Value,
     };
 
+    /// <summary>Returns an argument's options. The page requests them often, so it uses the last observation of the topology.</summary>
+    private IReadOnlyList<KeyValuePair<string, string>>? GetOptions(
+        IResource resource, ResourceCommandSnapshot command, InteractionInput input) =>
+        command.Name == OperatorCommands.ForceFailOver && topologies.FirstOrDefault(one => one.Resource == resource) is { } topology
+            ? OperatorCommands.GetReplicaOptions(topology, topology.Controller.Description)
+            : input.Options;
+
     private IResource? Find(string name) => topologies
         .SelectMany(topology => topology.Plan.Nodes.Prepend<IResource>(topology.Resource))
         .FirstOrDefault(resource => resource.Name == name);
 
     /// <summary>
     /// Returns the commands that the dashboard shows, except for the REPL, which needs the dashboard's terminal, and the drill, which has
-    /// its own section on the page.
+    /// its own section on the page. A command that brings a node back comes first.
     /// </summary>
     private IEnumerable<ResourceCommandSnapshot> GetCommands(IResource resource) =>
         services.GetState(resource.Name) is { } state
             ? state.Commands.Where(command => command.State != ResourceCommandState.Hidden
                 && command.Visibility.HasFlag(ResourceCommandVisibility.UI)
                 && command.Name is not (ReplCommand.Name or DrillCommands.Run or DrillCommands.Cancel))
+                .OrderByDescending(IsRecovery)
             : [];
 }

@@ -124,6 +124,7 @@ interface Command {
   description?: string;
   confirmation?: string;
   isEnabled: boolean;
+  isRecovery: boolean;
   arguments: { name: string; label: string; type: string; value?: string; required: boolean; options?: { key: string; value: string }[] }[];
 }
 

@@ -126,6 +126,7 @@ function createCommand(panel, command) {
     element,
     update(/** @type {Command} */ latest) {
       command = latest;
+      element.classList.toggle('recovery', command.isRecovery);
 
       // A button with the disabled attribute would lose the keyboard focus.
       button.setAttribute('aria-disabled', `${!command.isEnabled}`);
@@ -142,12 +143,13 @@ async function followCommands(panel) {
     /** @type {Command[] | undefined} */
     const commands = await request('GET', panel.path).catch(error => showResult(panel, 'error', error.message));
     if (commands && panel === current) {
-      const position = [...list.children].findIndex(item => item.contains(document.activeElement));
+      const before = [...list.children];
+      const hadFocus = list.contains(document.activeElement);
       showCommands(panel, commands);
 
       // A command can replace itself, as Resume replaces Pause.
-      if (position >= 0 && !list.contains(document.activeElement)) {
-        (list.children[position] ?? list.lastElementChild)?.querySelector('button')?.focus();
+      if (hadFocus && !list.contains(document.activeElement)) {
+        ([...list.children].find(item => !before.includes(item)) ?? list.firstElementChild)?.querySelector('button')?.focus();
       }
     }
     await new Promise(resolve => setTimeout(resolve, refreshIntervalMs));
