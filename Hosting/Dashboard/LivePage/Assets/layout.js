@@ -5,13 +5,13 @@
 export const slotCount = 16384;
 
 /**
- * Arranges nodes in three rows: primaries, the nodes that follow them or follow nobody, and sentinels and spares.
+ * Arranges nodes in rows: primaries, the nodes that follow them or follow nobody, spares, and then one row for each sentinel.
  * Returns the place for each node name, with `x` and `width` as fractions of the diagram's width.
  * @param {NodeView[]} nodes
  */
 export function arrange(nodes) {
-  const extras = nodes.filter(node => node.isSentinel || node.condition === 'spare');
-  const data = nodes.filter(node => !extras.includes(node));
+  const spares = nodes.filter(node => node.condition === 'spare');
+  const data = nodes.filter(node => !node.isSentinel && !spares.includes(node));
   const followersOf = (/** @type {NodeView} */ source) => data.filter(node => node.link?.source === source.name);
 
   // A failed primary stays in the top row while nodes still follow it.
@@ -29,7 +29,8 @@ export function arrange(nodes) {
 
   /** @type {Record<string, Place>} */
   const places = {};
-  extras.forEach((node, index) => { places[node.name] = { row: 2, x: (index + .5) / extras.length, width: 1 / extras.length }; });
+  spares.forEach((node, index) => { places[node.name] = { row: 2, x: (index + .5) / spares.length, width: 1 / spares.length }; });
+  nodes.filter(node => node.isSentinel).forEach((node, index) => { places[node.name] = { row: 3 + index, x: .5, width: 1 }; });
   let column = 0;
   for (const { top, below } of groups) {
     const span = Math.max(1, below.length);
@@ -39,7 +40,7 @@ export function arrange(nodes) {
     below.forEach((node, index) => { places[node.name] = { row: 1, x: (column + index + .5) / columns, width: 1 / columns }; });
     column += span;
   }
-  return { places, columns: Math.max(columns, extras.length) };
+  return { places, columns: Math.max(columns, spares.length) };
 }
 
 /**

@@ -7,16 +7,12 @@ import { describeNode, getRole } from './nodes.js';
 
 /** @import { Place } from './layout.js' */
 
-/** The top and the height of each row of nodes, in pixels. */
-const rows = [{ top: 17, height: 58 }, { top: 114, height: 58 }, { top: 182, height: 38 }];
-const diagramHeight = 226;
-const minColumnWidth = 74;
-
-/** The height of the slot map, which takes the place of the last row unless there are spares. */
+/** The top and the height of the rows of primaries, replicas and spares, in pixels. */
+const dataRows = [{ top: 12, height: 52 }, { top: 99, height: 52 }, { top: 157, height: 36 }];
+const sentinelHeight = 24;
+const rowGap = 3;
 const slotMapHeight = 42;
-
-/** The number of slots below which a segment of the slot map has room only for its owner's number. */
-const minNamedSlots = slotCount / 7;
+const minColumnWidth = 74;
 
 const conditionIcons = /** @type {const} */ ({
   starting: 'neutral', spare: 'neutral', paused: 'paused', stopped: 'stopped', unresponsive: 'warning',
@@ -24,6 +20,17 @@ const conditionIcons = /** @type {const} */ ({
 
 /** @param {number} fraction */
 const percent = fraction => `${(fraction * 100).toFixed(2)}%`;
+
+/**
+ * Returns the top and the height of every row, and the bottom of the last one. Sentinels are listed below the data nodes.
+ * @param {NodeView[]} nodes
+ */
+function getRows(nodes) {
+  const last = dataRows[nodes.some(node => node.condition === 'spare') ? 2 : 1];
+  const getTop = (/** @type {number} */ index) => last.top + last.height + 2 * rowGap + index * (sentinelHeight + rowGap);
+  const sentinelRows = nodes.filter(node => node.isSentinel).map((_, index) => ({ top: getTop(index), height: sentinelHeight }));
+  return { rows: [...dataRows, ...sentinelRows], bottom: getTop(sentinelRows.length) };
+}
 
 /** @param {NodeView} node */
 function getRoleIcon(node) {
@@ -41,26 +48,26 @@ function createNode({ name }) {
   element.append(role, label, detail, badge);
   return {
     element,
-    update(/** @type {NodeView & { place: Place }} */ node) {
-      const { row, x, width } = node.place;
+    update(/** @type {NodeView & { place: Place & { top: number, height: number } }} */ node) {
+      const { x, width, top, height } = node.place;
       const isUp = node.condition === 'up';
       const isFailed = ['paused', 'stopped', 'unresponsive'].includes(node.condition);
       element.className = ['node', node.isPrimary && 'primary', !isUp && 'absent', isFailed && 'failed', node.faults.length && 'faulted']
         .filter(Boolean).join(' ');
+      element.classList.toggle('sentinel', node.isSentinel);
       element.title = name;
       element.setAttribute('aria-description', `${name}: ${describeNode(node)}`);
       Object.assign(element.style, {
         left: percent(x),
-        top: `${rows[row].top}px`,
+        top: `${top}px`,
         width: `calc(${percent(width)} - 6px)`,
-        height: `${rows[row].height}px`,
+        height: `${height}px`,
       });
 
-      // A sentinel's full name is too long for the small row, so it is shown by its number.
-      const sentinel = node.isSentinel && `sentinel ${name.split('-').pop()}`;
-      setChildren(role, icon(getRoleIcon(node)), sentinel || getRole(node));
-      setChildren(label, !sentinel && name);
-      setChildren(detail, sentinel && !isUp ? getRole(node) : node.detail);
+      // A running sentinel's name already says what it is.
+      setChildren(role, icon(getRoleIcon(node)), !(node.isSentinel && isUp) && getRole(node));
+      setChildren(label, name);
+      setChildren(detail, node.condition === 'stopped' ? 'select to start' : node.detail);
       setChildren(badge, node.faults.join(', '));
       badge.hidden = node.faults.length === 0;
     },
@@ -69,7 +76,7 @@ function createNode({ name }) {
 
 /** @param {NodeView[]} nodes @param {Record<string, Place>} places */
 function getLinks(nodes, places) {
-  const bottom = rows[0].top + rows[0].height;
+  const bottom = dataRows[0].top + dataRows[0].height;
   return nodes.flatMap(({ name, link, isSentinel }) => {
     if (!link || isSentinel) {
       return [];
@@ -77,8 +84,8 @@ function getLinks(nodes, places) {
     const [from, to] = [places[link.source], places[name]];
 
     // A replica of a replica has its source in the same row.
-    const y1 = from.row === 0 ? bottom : rows[1].top;
-    return { ...link, x1: from.x, y1, x2: to.x, y2: rows[1].top, labelY: (bottom + rows[1].top) / 2 };
+    const y1 = from.row === 0 ? bottom : dataRows[1].top;
+    return { ...link, x1: from.x, y1, x2: to.x, y2: dataRows[1].top, labelY: (bottom + dataRows[1].top) / 2 };
   });
 }
 
@@ -88,11 +95,10 @@ function drawSlots(nodes) {
     html('p', {}, html('span', {}, '0'), 'hash slots', html('span', {}, `${slotCount - 1}`)),
     html('ul', { 'aria-label': 'Slot map' }, getSlotSegments(nodes).map(({ first, last, owners }) => {
       const description = `Slots ${first} to ${last}: ${owners.join(' and ') || 'not served'}`;
-      const owner = last - first < minNamedSlots ? owners[0]?.split('-').at(-1) : owners[0];
       return html(
         'li',
         { class: owners.length !== 1 && 'error', title: description, 'aria-label': description, style: { flexGrow: last - first + 1 } },
-        owners.length > 1 ? `${owners.length} owners` : owner ?? 'not served');
+        owners.length > 1 ? `${owners.length} owners` : owners[0] ?? 'not served');
     })),
   ];
 }
@@ -121,10 +127,10 @@ export function createTopology({ name }) {
       setChildren(status, icon(topology.severity), topology.status);
       setChildren(tagline, topology.tagline);
       const hasSlots = topology.nodes.some(node => node.slots);
-      const usesLastRow = Object.values(places).some(place => place.row === rows.length - 1);
-      diagram.style.height = `${diagramHeight + (hasSlots && usesLastRow ? slotMapHeight : 0)}px`;
+      const { rows, bottom } = getRows(topology.nodes);
+      diagram.style.height = `${bottom + (hasSlots ? slotMapHeight : 0)}px`;
       diagram.style.minWidth = `${columns * minColumnWidth}px`;
-      syncList(buttons, topology.nodes.map(node => ({ ...node, place: places[node.name] })), createNode);
+      syncList(buttons, topology.nodes.map(node => ({ ...node, place: { ...places[node.name], ...rows[places[node.name].row] } })), createNode);
       setChildren(lines, links.map(({ state, x1, y1, x2, y2 }) => svg('line', { class: state, x1: percent(x1), y1, x2: percent(x2), y2 })));
       setChildren(labels, links.map(link => html(
         'span',
