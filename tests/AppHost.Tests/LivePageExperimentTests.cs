@@ -16,15 +16,19 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await Expect(page.Locator("#experiment-skips")).ToBeEmptyAsync();
 
+        await page.SetViewportSizeAsync(1366, 768);
         await page.ClickAsync("#run");
         await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
         await page.ReloadAsync();
+        await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
+        await page.EvaluateAsync("document.getElementById('topologies').scrollIntoView()");
 
         await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 90_000 });
         await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");
+        await Expect(page.Locator(".lane").Last).ToBeInViewportAsync(new() { Ratio = 1 });
         await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("sentinels promoted");
         await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await browser.AssertNoErrorsOrViolationsAsync();

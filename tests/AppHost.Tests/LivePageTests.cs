@@ -13,6 +13,7 @@ public sealed class LivePageTests(SharedRun run)
         await Expect(page.Locator("[data-topology=cluster] .slots li:not(.error)").Nth(2)).ToBeVisibleAsync();
         await Expect(page.Locator("[data-topology=raft] .node.primary")).ToContainTextAsync("commit");
         await Expect(page.Locator("[data-node=sentinel-sentinel-1]")).ToContainTextAsync("sees sentinel-");
+        await Expect(page.Locator("[data-node=sentinel-sentinel-1] .name")).ToHaveTextAsync("sentinel-sentinel-1");
         var spare = await page.Locator("[data-node=cluster-8]").BoundingBoxAsync();
         Assert.True(spare!.Y + spare.Height <= (await page.Locator("[data-topology=cluster] .slots").BoundingBoxAsync())!.Y);
         await Expect(page.Locator("[value=wait]")).ToHaveAccessibleDescriptionAsync(await page.InnerTextAsync("#wait-help:visible"));

@@ -2,6 +2,7 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Dashboard.Commands;
 
@@ -25,7 +26,7 @@ internal static class NodeCommands
         ICustomCommands.For(topology.Resource).AddNodeCommands(node, topology);
         node.AddCommand(CommandNames.Kill, "Kill", context => KillAsync(context, topology, node.Resource), new CommandOptions
         {
-            Description = KillOutcome.GetDescription(topology.Resource, topology.Plan.Shape.HasReplicas, node.Resource.IsSentinel),
+            Description = KillOutcome.GetDescription(topology.Resource, HasReplicas(topology.Plan), node.Resource.IsSentinel),
             ConfirmationMessage = $"Kill {node.Resource.Name}? {topology.Resource.CrashWarning}",
             IconName = "Flash",
             UpdateState = WhenRunning,
@@ -84,7 +85,7 @@ internal static class NodeCommands
         var notifications = topology.Services.Notifications;
         await notifications.WaitForResourceAsync(node.Name, KnownResourceStates.TerminalStates, timeout.Token).ConfigureAwait(false);
         await topology.Controller.ClearFaultsAsync(node).ConfigureAwait(false);
-        return CommandResults.Success(KillOutcome.GetResult(topology.Resource, topology.Plan.Shape.HasReplicas, node, wasPrimary));
+        return CommandResults.Success(KillOutcome.GetResult(topology.Resource, HasReplicas(topology.Plan), node, wasPrimary));
     }
 
     private static async Task<ExecuteCommandResult> PauseAsync(
@@ -110,6 +111,9 @@ internal static class NodeCommands
         await topology.Controller.ShowPausedAsync(node, isPaused: false).ConfigureAwait(false);
         return CommandResults.Success($"{node.Name} has resumed");
     }
+
+    /// <summary>Determines whether the topology has a replica now. Spares don't count.</summary>
+    internal static bool HasReplicas(TopologyPlan plan) => plan.Membership.Members.Count - plan.Shape.Sentinels > plan.Membership.Masters;
 
     internal static string? GetProperty(CustomResourceSnapshot snapshot, string name) =>
         snapshot.Properties.FirstOrDefault(property => property.Name == name)?.Value as string;

@@ -2,6 +2,7 @@ using System.Globalization;
 using RedisLib.Administration;
 using RedisLib.Slots;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
@@ -57,13 +58,11 @@ internal sealed record TopologyView(
             TopologyHealth.Healthy or TopologyHealth.Degraded => ("Degraded", Severity.Warning, problem),
             _ => ("Unhealthy", Severity.Error, problem),
         };
-        var membership = plan.Membership;
-        var hasReplicas = membership.Members.Count - plan.Shape.Sentinels > membership.Masters;
         var lacksAppendOnlyFile = nodes.Any(node => node.Report is { LacksAppendOnlyFile: true })
             || (LiveProfile.For(plan.Resource).IsAsynchronous && ServerSettings.DisablesAppendOnlyFile(plan.Resource.Settings));
         return new TopologyView(
             plan.Name,
-            hasReplicas ? LiveProfile.For(plan.Resource).Tagline : "No replicas, no failover",
+            NodeCommands.HasReplicas(plan) ? LiveProfile.For(plan.Resource).Tagline : "No replicas, no failover",
             status,
             severity,
             reason,

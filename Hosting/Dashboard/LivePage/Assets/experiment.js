@@ -60,7 +60,7 @@ export function showPreviews(skips, risks) {
 
 /** @param {ExperimentView} experiment */
 export function showExperiment(experiment) {
-  const isFirst = latest === null;
+  const [isFirst, wasActive] = [latest === null, isActive()];
   latest = experiment;
   if (isFirst || isActive()) {
     fault.value = experiment.plan.fault;
@@ -69,6 +69,12 @@ export function showExperiment(experiment) {
   showControls();
   showPreview();
   showResults(experiment);
+
+  // In a short window, the last timeline is below the fold. Don't scroll if the user has moved to another part of the page.
+  const { top } = byId('verdict').getBoundingClientRect();
+  if (wasActive && experiment.state === 'completed' && top > 0 && top < innerHeight) {
+    byId('lanes').scrollIntoView({ block: 'nearest' });
+  }
 }
 
 form.addEventListener('submit', event => {

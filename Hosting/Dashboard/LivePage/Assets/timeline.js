@@ -18,9 +18,9 @@ const outcomes = {
   unexpected: { lane: 1, spacing: 8, shape: 'm0-3 3 6h-6z', meaning: 'rejected, but stored' },
 };
 
-const laneCenters = [18, 37];
-const plotHeight = 62;
-const labelBaseline = 54;
+const laneCenters = [14, 32];
+const plotHeight = 55;
+const labelBaseline = 48;
 const margin = 16;
 
 /** A generous estimate of the width of a character, which keeps event labels from overlapping. */

@@ -130,7 +130,8 @@ export function createTopology({ name }) {
       const { rows, bottom } = getRows(topology.nodes);
       diagram.style.height = `${bottom + (hasSlots ? slotMapHeight : 0)}px`;
       diagram.style.minWidth = `${columns * minColumnWidth}px`;
-      syncList(buttons, topology.nodes.map(node => ({ ...node, place: { ...places[node.name], ...rows[places[node.name].row] } })), createNode);
+      const placed = topology.nodes.map(node => ({ ...node, place: { ...places[node.name], ...rows[places[node.name].row] } }));
+      syncList(buttons, placed, createNode);
       setChildren(lines, links.map(({ state, x1, y1, x2, y2 }) => svg('line', { class: state, x1: percent(x1), y1, x2: percent(x2), y2 })));
       setChildren(labels, links.map(link => html(
         'span',

@@ -34,11 +34,16 @@ internal sealed class LivePageClient : IDisposable
     public Task<HttpResponseMessage> PostAsync(string path, object body) => Http.PostAsJsonAsync(path, body, ApiResponse.Json, _deadline);
 
     /// <summary>Runs a command, and fails the test if the command fails.</summary>
-    public async Task RunAsync(string resource, string command, object? arguments = null)
+    public async Task<JsonElement> RunAsync(string resource, string command, object? arguments = null)
     {
         using var response = await PostAsync($"/api/resources/{resource}/commands/{command}", arguments ?? new { });
-        Assert.Contains("\"success\":true", await response.Content.ReadAsStringAsync(_deadline));
+        var result = await response.Content.ReadAsStringAsync(_deadline);
+        Assert.Contains("\"success\":true", result);
+        return JsonElement.Parse(result);
     }
+
+    public async Task<JsonElement[]> ListCommandsAsync(string resource) =>
+        (await Http.GetFromJsonAsync<JsonElement[]>($"/api/resources/{resource}/commands", _deadline))!;
 
     public async Task<TopologyView> WaitForTopologyAsync(Func<TopologyView, bool> condition, string name = "cache") =>
         (await WaitForAsync<TopologyView[]>("topologies", all => condition(all.Single(one => one.Name == name))))
