@@ -17,14 +17,20 @@ internal static class ReplicationHealth
         .ThenByDescending(report => report.Endpoint == preferred)
         .FirstOrDefault();
 
+    /// <summary>Describes the topology.</summary>
+    /// <param name="mode">The mode of the topology.</param>
+    /// <param name="reports">The reports of the data nodes.</param>
+    /// <param name="preferredMaster">The node that wins a tie between several masters.</param>
+    /// <param name="demotion">A sentence that says how a second master is demoted automatically, or null if it isn't.</param>
     public static TopologyDescription Describe(
-        RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null) =>
-        DescribeWithMaster(mode, reports, FindMaster(reports, preferredMaster));
+        RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null, string? demotion = null) =>
+        DescribeWithMaster(mode, reports, FindMaster(reports, preferredMaster), demotion);
 
     /// <summary>Describes the topology with the given node as its master, or without a master if the node is null.</summary>
-    public static TopologyDescription DescribeWithMaster(RedisMode mode, IReadOnlyList<DataNodeReport> reports, DataNodeReport? master)
+    public static TopologyDescription DescribeWithMaster(
+        RedisMode mode, IReadOnlyList<DataNodeReport> reports, DataNodeReport? master, string? demotion = null)
     {
-        var nodes = reports.Select(report => Describe(mode, report, master?.Endpoint, reports)).ToList();
+        var nodes = reports.Select(report => Describe(report, master?.Endpoint, reports, demotion)).ToList();
         var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
         if (master is null)
         {
@@ -72,19 +78,18 @@ internal static class ReplicationHealth
     /// </summary>
     private static bool MayBePromoted(RoleReply role) => role is { Role: NodeRole.Master, Offset: > 0 };
 
-    /// <summary>Returns what to expect or do about a second master. It advises a manual repair only if nothing else will help.</summary>
+    /// <summary>Returns what to expect or do about a second master. It advises a manual repair only outside a failover.</summary>
     /// <remarks>The nodes aren't queried at the same instant, so during a failover the old master can still list the new one.</remarks>
-    private static string GetAdvice(RedisMode mode, DataNodeReport second, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    private static string GetAdvice(DataNodeReport second, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
     {
         var first = reports.First(report => report.Endpoint == master);
-        return mode == RedisMode.Sentinel ? "The sentinels will make one of them a replica"
-            : second.Role!.Replicas.Contains(first.Endpoint) || first.Role!.Replicas.Contains(second.Endpoint)
-                ? "A failover may be in progress"
+        return second.Role!.Replicas.Contains(first.Endpoint) || first.Role!.Replicas.Contains(second.Endpoint)
+            ? "A failover may be in progress"
             : "If this persists, run REPLICAOF on the node whose data should be discarded";
     }
 
     private static NodeDescription Describe(
-        RedisMode mode, DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+        DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, string? demotion)
     {
         var problem = report switch
         {
@@ -92,7 +97,7 @@ internal static class ReplicationHealth
             { Role.Role: NodeRole.Master } when master is null =>
                 $"{report.Endpoint}: was replaced by a forced failover, so its data is outdated. Start or resume the promoted node",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: reports that it is the primary, but so does {master}. {GetAdvice(mode, report, master, reports)}",
+                $"{report.Endpoint}: reports that it is the primary, but so does {master}. {demotion ?? GetAdvice(report, master, reports)}",
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
                 $"{report.Endpoint}: replicates from a second primary, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>

@@ -28,7 +28,8 @@ internal static class SentinelHealthEvaluator
         long heldMilliseconds = SentinelInstance.HeldMilliseconds)
     {
         var newest = FindNewest(sentinels);
-        var replication = ReplicationHealth.Describe(RedisMode.Sentinel, dataNodes, newest?.CurrentMaster);
+        var replication = ReplicationHealth.Describe(
+            RedisMode.Sentinel, dataNodes, newest?.CurrentMaster, demotion: "The sentinels will make one of them a replica");
         var watchers = sentinels.Select(report => Describe(report, newest, dataNodes.Count, sentinels.Count, heldMilliseconds)).ToList();
         var problems = replication.Problems.Concat(watchers.Where(node => node.Problem is not null).Select(node => node.Problem!)).ToList();
         if (newest is not null && replication.Masters is [var master] && master != newest.CurrentMaster)

@@ -50,12 +50,11 @@ public sealed class ReplicationHealthTests
     }
 
     [Theory]
-    [InlineData(RedisMode.Sentinel, false, "The sentinels will make one of them a replica")]
-    [InlineData(RedisMode.MasterReplica, true, "A failover may be in progress")]
-    [InlineData(RedisMode.MasterReplica, false, "run REPLICAOF on the node whose data should be discarded")]
-    public void REPLICAOF_is_advised_only_for_a_second_master_that_no_failover_will_demote(RedisMode mode, bool isListed, string advice)
+    [InlineData(true, "A failover may be in progress")]
+    [InlineData(false, "run REPLICAOF on the node whose data should be discarded")]
+    public void REPLICAOF_is_advised_for_a_second_master_only_outside_a_failover(bool isListed, string advice)
     {
-        var description = ReplicationHealth.Describe(mode, [isListed ? Master(1, 2) : Master(1), Master(2, 3), Replica(3, of: 2)]);
+        var description = Describe(isListed ? Master(1, 2) : Master(1), Master(2, 3), Replica(3, of: 2));
 
         Assert.EndsWith(advice, description.Problems[0], StringComparison.Ordinal);
     }

@@ -58,6 +58,12 @@ public sealed class SentinelHealthEvaluatorTests
     }
 
     [Fact]
+    public void A_second_master_is_left_to_the_sentinels() => Assert.EndsWith(
+        "The sentinels will make one of them a replica",
+        SentinelHealthEvaluator.Describe([Master(1, 3), Master(2), Replica(3, of: 1)], [Watching(11)]).Problems[0],
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_mismatch_between_the_actual_master_and_the_sentinels_master_is_reported()
     {
         var description = SentinelHealthEvaluator.Describe(
