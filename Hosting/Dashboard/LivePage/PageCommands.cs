@@ -17,7 +17,7 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
             Description = command.DisplayDescription,
             Confirmation = command.ConfirmationMessage,
             IsEnabled = command.State == ResourceCommandState.Enabled,
-            IsRecovery = IsRecovery(command),
+            IsRecovery = IsRecovery(resource, command),
             Arguments = command.Arguments.Select(input => new
             {
                 input.Name,
@@ -62,9 +62,11 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
     private static ApiResponse NotFound(string name) =>
         ApiResponse.Error(StatusCodes.Status404NotFound, $"There is no topology or node named '{name}'.");
 
-    private static bool IsRecovery(ResourceCommandSnapshot command) =>
+    /// <summary>Determines whether a command brings back a stopped or paused topology or member. Spares aren't members.</summary>
+    private bool IsRecovery(IResource resource, ResourceCommandSnapshot command) =>
         command.State == ResourceCommandState.Enabled
-        && (command.Name == KnownResourceCommands.StartCommand || command.Name == CommandNames.Resume);
+        && (command.Name == KnownResourceCommands.StartCommand || command.Name == CommandNames.Resume)
+        && topologies.Any(one => one.Resource == resource || one.Plan.Membership.Includes(resource.Name));
 
     /// <summary>Copies an argument, because its definition is shared by all invocations of the command.</summary>
     private static InteractionInput WithValue(InteractionInput input, IReadOnlyDictionary<string, string?> values) => new()
@@ -99,6 +101,6 @@ internal sealed class PageCommands(IReadOnlyList<RunningTopology> topologies, Ap
             ? state.Commands.Where(command => command.State != ResourceCommandState.Hidden
                 && command.Visibility.HasFlag(ResourceCommandVisibility.UI)
                 && command.Name is not (ReplCommand.Name or DrillCommands.Run or DrillCommands.Cancel))
-                .OrderByDescending(IsRecovery)
+                .OrderByDescending(command => IsRecovery(resource, command))
             : [];
 }

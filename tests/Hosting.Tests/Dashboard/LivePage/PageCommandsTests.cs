@@ -16,6 +16,7 @@ public sealed class PageCommandsTests
         });
         using var page = await LivePageClient.CreateAsync(application);
         Assert.Equal(["auto", "cache-2", "cache-3"], await GetReplicaOptionsAsync(page));
+        Assert.DoesNotContain(await page.ListCommandsAsync("cache-4"), command => command.GetProperty("isRecovery").GetBoolean());
 
         await page.RunAsync("cache-3", "kill");
         var killed = await page.RunAsync("cache-1", "kill");
