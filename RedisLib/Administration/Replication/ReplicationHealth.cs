@@ -97,7 +97,8 @@ internal static class ReplicationHealth
             { Role.Role: NodeRole.Master } when master is null =>
                 $"{report.Endpoint}: was replaced by a forced failover, so its data is outdated. Start or resume the promoted node",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: reports that it is the primary, but so does {master}. {demotion ?? GetAdvice(report, master, reports)}",
+                $"{report.Endpoint}: reports that it is the primary, but so does {master}. "
+                + (demotion ?? GetAdvice(report, master, reports)),
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
                 $"{report.Endpoint}: replicates from a second primary, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
