@@ -2,6 +2,7 @@ using System.Globalization;
 using RedisLib.Administration;
 using RedisLib.Slots;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
@@ -52,18 +53,16 @@ internal sealed record TopologyView(
             _ when !NodeStates.IsRunning(state) =>
                 (state is null || state == KnownResourceStates.NotStarted ? "Not started" : state, Severity.Neutral, null),
             not TopologyHealth.Unhealthy when plan.Membership.ResizeStatus is { } step => ("Resizing", Severity.Neutral, step),
-            _ when primaries > plan.Membership.Masters => ($"{primaries} {plan.Resource.RoleNames.Master}s", Severity.Error, problem),
+            _ when primaries > plan.Membership.Masters => ($"{primaries} primaries", Severity.Error, problem),
             TopologyHealth.Healthy when !isImpaired => ("Healthy", Severity.Success, null),
             TopologyHealth.Healthy or TopologyHealth.Degraded => ("Degraded", Severity.Warning, problem),
             _ => ("Unhealthy", Severity.Error, problem),
         };
-        var membership = plan.Membership;
-        var hasReplicas = membership.Members.Count - plan.Shape.Sentinels > membership.Masters;
         var lacksAppendOnlyFile = nodes.Any(node => node.Report is { LacksAppendOnlyFile: true })
             || (LiveProfile.For(plan.Resource).IsAsynchronous && ServerSettings.DisablesAppendOnlyFile(plan.Resource.Settings));
         return new TopologyView(
             plan.Name,
-            hasReplicas ? LiveProfile.For(plan.Resource).Tagline : "No replicas, no failover",
+            NodeCommands.HasReplicas(plan) ? LiveProfile.For(plan.Resource).Tagline : "No replicas, no failover",
             status,
             severity,
             reason,

@@ -17,20 +17,26 @@ internal static class ReplicationHealth
         .ThenByDescending(report => report.Endpoint == preferred)
         .FirstOrDefault();
 
+    /// <summary>Describes the topology.</summary>
+    /// <param name="mode">The mode of the topology.</param>
+    /// <param name="reports">The reports of the data nodes.</param>
+    /// <param name="preferredMaster">The node that wins a tie between several masters.</param>
+    /// <param name="demotion">A sentence that says how a second master is demoted automatically, or null if it isn't.</param>
     public static TopologyDescription Describe(
-        RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null) =>
-        DescribeWithMaster(mode, reports, FindMaster(reports, preferredMaster));
+        RedisMode mode, IReadOnlyList<DataNodeReport> reports, RedisEndpoint? preferredMaster = null, string? demotion = null) =>
+        DescribeWithMaster(mode, reports, FindMaster(reports, preferredMaster), demotion);
 
     /// <summary>Describes the topology with the given node as its master, or without a master if the node is null.</summary>
-    public static TopologyDescription DescribeWithMaster(RedisMode mode, IReadOnlyList<DataNodeReport> reports, DataNodeReport? master)
+    public static TopologyDescription DescribeWithMaster(
+        RedisMode mode, IReadOnlyList<DataNodeReport> reports, DataNodeReport? master, string? demotion = null)
     {
-        var nodes = reports.Select(report => Describe(report, master?.Endpoint, reports)).ToList();
+        var nodes = reports.Select(report => Describe(report, master?.Endpoint, reports, demotion)).ToList();
         var problems = nodes.Where(node => node.Problem is not null).Select(node => node.Problem!).ToList();
         if (master is null)
         {
             problems.Insert(0, nodes.Exists(node => node.Role == NodeRole.Master)
-                ? "the master is unavailable"
-                : "no node is a master, so writes cannot be served");
+                ? "the primary is unavailable"
+                : "no node is a primary, so writes cannot be served");
         }
 
         var replicas = reports
@@ -72,7 +78,18 @@ internal static class ReplicationHealth
     /// </summary>
     private static bool MayBePromoted(RoleReply role) => role is { Role: NodeRole.Master, Offset: > 0 };
 
-    private static NodeDescription Describe(DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    /// <summary>Returns what to expect or do about a second master. It advises a manual repair only outside a failover.</summary>
+    /// <remarks>The nodes aren't queried at the same instant, so during a failover the old master can still list the new one.</remarks>
+    private static string GetAdvice(DataNodeReport second, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
+    {
+        var first = reports.First(report => report.Endpoint == master);
+        return second.Role!.Replicas.Contains(first.Endpoint) || first.Role!.Replicas.Contains(second.Endpoint)
+            ? "A failover may be in progress"
+            : "If this persists, run REPLICAOF on the node whose data should be discarded";
+    }
+
+    private static NodeDescription Describe(
+        DataNodeReport report, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports, string? demotion)
     {
         var problem = report switch
         {
@@ -80,12 +97,12 @@ internal static class ReplicationHealth
             { Role.Role: NodeRole.Master } when master is null =>
                 $"{report.Endpoint}: was replaced by a forced failover, so its data is outdated. Start or resume the promoted node",
             { Role.Role: NodeRole.Master } when report.Endpoint != master =>
-                $"{report.Endpoint}: reports the master role, but so does {master}. If this persists, "
-                + "run REPLICAOF on the node whose data should be discarded",
+                $"{report.Endpoint}: reports that it is the primary, but so does {master}. "
+                + (demotion ?? GetAdvice(report, master, reports)),
             { Role.Role: NodeRole.Replica } when FollowsAnother(report, master, reports) =>
-                $"{report.Endpoint}: replicates from a second master, {report.Role.Master}, instead of {master}",
+                $"{report.Endpoint}: replicates from a second primary, {report.Role.Master}, instead of {master}",
             { Role: { Role: NodeRole.Replica, IsLinkUp: false } } =>
-                $"{report.Endpoint}: its link to the master {report.Role.Master} is down",
+                $"{report.Endpoint}: its link to the primary {report.Role.Master} is down",
             { Role.Role: NodeRole.Sentinel or NodeRole.Unknown } =>
                 $"{report.Endpoint}: expected a data node, but its role is {report.Role.Role}",
             _ => null,

@@ -24,7 +24,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal(TopologyHealth.Unhealthy, description.Health);
         Assert.Empty(description.Masters);
-        Assert.Contains("no node is a master", description.Problems[0], StringComparison.Ordinal);
+        Assert.Contains("no node is a primary", description.Problems[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
         Assert.Contains(
-            description.Problems, problem => problem.StartsWith("h:2: its link to the master h:1 is down", StringComparison.Ordinal));
+            description.Problems, problem => problem.StartsWith("h:2: its link to the primary h:1 is down", StringComparison.Ordinal));
         Assert.Contains("h:3 is silent", description.Problems);
         Assert.Equal(NodeRole.Unknown, description.Nodes[2].Role);
     }
@@ -46,7 +46,17 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal([At(2)], description.Masters);
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains(description.Problems, problem => problem.StartsWith("h:1: reports the master role", StringComparison.Ordinal));
+        Assert.StartsWith("h:1: reports that it is the primary", Assert.Single(description.Problems), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "A failover may be in progress")]
+    [InlineData(false, "run REPLICAOF on the node whose data should be discarded")]
+    public void REPLICAOF_is_advised_for_a_second_master_only_outside_a_failover(bool isListed, string advice)
+    {
+        var description = Describe(isListed ? Master(1, 2) : Master(1), Master(2, 3), Replica(3, of: 2));
+
+        Assert.EndsWith(advice, description.Problems[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,7 +66,7 @@ public sealed class ReplicationHealthTests
 
         Assert.Equal([At(1)], description.Masters);
         Assert.Equal([At(2)], description.Replicas);
-        Assert.Contains("h:3: replicates from a second master, h:4, instead of h:1", description.Problems);
+        Assert.Contains("h:3: replicates from a second primary, h:4, instead of h:1", description.Problems);
     }
 
     [Fact]

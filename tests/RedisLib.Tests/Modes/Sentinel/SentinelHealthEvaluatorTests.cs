@@ -54,8 +54,14 @@ public sealed class SentinelHealthEvaluatorTests
 
         var description = SentinelHealthEvaluator.Describe(DataNodes, [Watching(11), Watching(12), late]);
 
-        Assert.Equal(["h:13: reports h:2 as the master, but other sentinels report h:1"], description.Problems);
+        Assert.Equal(["h:13: reports h:2 as the primary, but other sentinels report h:1"], description.Problems);
     }
+
+    [Fact]
+    public void A_second_master_is_left_to_the_sentinels() => Assert.EndsWith(
+        "The sentinels will make one of them a replica",
+        SentinelHealthEvaluator.Describe([Master(1, 3), Master(2), Replica(3, of: 1)], [Watching(11)]).Problems[0],
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_mismatch_between_the_actual_master_and_the_sentinels_master_is_reported()
@@ -64,11 +70,11 @@ public sealed class SentinelHealthEvaluatorTests
             [Replica(1, of: 2), Master(2, 1, 3), Replica(3, of: 2)], [Watching(11), Watching(12), Watching(13)]);
 
         Assert.Equal(TopologyHealth.Degraded, description.Health);
-        Assert.Contains("the sentinels report h:1 as the master, but h:2 is acting as the master", description.Problems);
+        Assert.Contains("the sentinels report h:1 as the primary, but h:2 is acting as the primary", description.Problems);
     }
 
     [Theory]
-    [InlineData("master,s_down", 2, 2, "reports that the master h:1 is down")]
+    [InlineData("master,s_down", 2, 2, "reports that the primary h:1 is down")]
     [InlineData("master", 1, 2, "sees 1 of 2 replicas")]
     [InlineData("master", 2, 1, "sees 1 of 2 other sentinels")]
     public void Nodes_that_a_sentinel_cannot_see_are_reported(string masterFlags, int replicas, int others, string problem)
