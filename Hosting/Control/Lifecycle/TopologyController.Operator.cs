@@ -63,7 +63,7 @@ internal sealed partial class TopologyController
                 PromotionReason.Forced, chosen, administrator => administrator.PromoteAsync(chosen, cancellationToken), cancellationToken)
                 .ConfigureAwait(false)
             : throw new RedisAdministrationException(
-                $"{_plan.Name} fails over automatically, so only a running replica of a master that is down can be promoted by force.");
+                $"{_plan.Name} fails over automatically, so only a running replica of a primary that is down can be promoted by force.");
     }
 
     /// <summary>

@@ -59,8 +59,8 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             }
             else if (observed.Masters.Contains(node.Endpoint))
             {
-                var voters = plan.Resource.PersistsRoles ? "masters" : "sentinels";
-                var condition = plan.Resource.NeedsOperator ? "it's the only master" : $"a majority of the {voters} confirm its role";
+                var voters = plan.Resource.PersistsRoles ? "primaries" : "sentinels";
+                var condition = plan.Resource.NeedsOperator ? "it's the only primary" : $"a majority of the {voters} confirm its role";
                 observed = observed with
                 {
                     Health = TopologyHealth.Unhealthy,

@@ -35,7 +35,7 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         if (Shards <= RedisTopologyBuilderExtensions.MinClusterMasters)
         {
             throw new DistributedApplicationException(
-                $"{plan.Name} must keep {RedisTopologyBuilderExtensions.MinClusterMasters} shards. With fewer, the masters have no "
+                $"{plan.Name} must keep {RedisTopologyBuilderExtensions.MinClusterMasters} shards. With fewer, the primaries have no "
                 + "majority to replace one that fails.");
         }
 
@@ -99,7 +99,7 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         if (GetMaster(node) is not { } master)
         {
             return plan.Resource.NeedsOperator && (Describe(node)?.Role == NodeRole.Master || Diverged.Contains(node))
-                ? "it's a second master, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it first"
+                ? "it's a second primary, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it first"
                 : null;
         }
 
@@ -107,8 +107,8 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         var replicas = GetShard(master).Count(other => other != node && Describe(other)!.Problem is null) - 1;
         var required = plan.Resource.Settings.MinReplicasToWrite;
         return replicas < 0 ? "it has the only complete copy of its data. Add a replica first"
-            : replicas < plan.Resource.ReplicasForFailover ? "no replica would be left to replace a failed master. Add a replica first"
-            : replicas < required ? $"the master would reject all writes with fewer than {required} replicas. Add a replica first"
+            : replicas < plan.Resource.ReplicasForFailover ? "no replica would be left to replace a failed primary. Add a replica first"
+            : replicas < required ? $"the primary would reject all writes with fewer than {required} replicas. Add a replica first"
             : null;
     }
 }

@@ -11,7 +11,11 @@ namespace RedisTopologies.Hosting.Dashboard.LivePage;
 /// <param name="Report">The report of the running or last drill, or null if there has been none.</param>
 /// <param name="Comparison">The apps that a drill compares, or null if there are none.</param>
 internal sealed record DrillView(
-    string Name, string Effect, IEnumerable<string> Selections, DrillReport? Report, DrillComparison? Comparison);
+    string Name, string Effect, IEnumerable<string> Selections, DrillReport? Report, DrillComparison? Comparison)
+{
+    /// <summary>Gets the address of the last drill's trace in the dashboard, or null if there is none or a drill is running.</summary>
+    public string? TraceUrl { get; init; }
+}
 
 /// <summary>Starts, cancels and shows drills. A drill continues when the page is closed, like one that a command has started.</summary>
 internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
@@ -23,7 +27,10 @@ internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
            where slot.Topology.Resource.Settings.FaultInjection
            orderby slot.Comparison is null
            let selections = DrillScenario.Selections.Select(one => one.Key)
-           select new DrillView(slot.Topology.Name, DrillCommands.DescribeEffect(slot), selections, slot.Report, slot.Comparison),
+           select new DrillView(slot.Topology.Name, DrillCommands.DescribeEffect(slot), selections, slot.Report, slot.Comparison)
+           {
+               TraceUrl = slot.IsRunning ? null : slot.Topology.Controller.Telemetry.GetUrl(slot.Trace),
+           },
     ];
 
     public async Task<ApiResponse> StartAsync(string name, DrillArguments arguments)

@@ -30,8 +30,14 @@ internal sealed class TopologyMonitor(RunningTopology topology)
             snapshot is null ? null : NodeCommands.GetProperty(snapshot, NodeStatus.TopologyProperty),
             topology.Controller.Description,
             [.. topology.Plan.Nodes.Select(Observe)],
-            topology.Controller.Faults.GetFaults(node: null));
+            topology.Controller.Faults.GetFaults(node: null)) with { Failovers = [.. GetFailovers()] };
     }
+
+    private IEnumerable<FailoverView> GetFailovers() =>
+        from failover in topology.Controller.Telemetry.Failovers.Recent
+        let url = topology.Controller.Telemetry.GetUrl(failover.Trace)
+        where url is not null
+        select new FailoverView(failover.OldPrimary!, failover.NewPrimary!, failover.Outcome.Latest, url);
 
     private NodeObservation Observe(IRedisNodeResource node)
     {

@@ -28,6 +28,9 @@ internal sealed record TopologyView(
     /// <summary>Gets the reason that a restart of the primary can erase existing data, or null if it can't.</summary>
     public string? RestartRisk { get; init; }
 
+    /// <summary>Gets the latest failovers that have a trace in the dashboard, newest first.</summary>
+    public IReadOnlyList<FailoverView> Failovers { get; init; } = [];
+
     /// <summary>Combines the observations of a topology.</summary>
     /// <param name="plan">The plan of the topology.</param>
     /// <param name="state">The topology's resource state.</param>
@@ -76,6 +79,9 @@ internal sealed record TopologyView(
         };
     }
 }
+
+/// <summary>Describes a failover, and the address of its trace in the dashboard.</summary>
+internal sealed record FailoverView(string OldPrimary, string NewPrimary, DateTimeOffset Time, string TraceUrl);
 
 /// <summary>Specifies the style of a status or a verdict.</summary>
 internal enum Severity

@@ -21,6 +21,7 @@ interface TopologyView {
   problem?: string;
   faults: string[];
   nodes: NodeView[];
+  failovers: { oldPrimary: string; newPrimary: string; time: string; traceUrl: string }[];
 }
 
 interface NodeView {
@@ -55,7 +56,7 @@ interface RunView extends TimelineView {
   downtime: number;
 }
 
-type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport; comparison?: DrillComparison };
+type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport; comparison?: DrillComparison; traceUrl?: string };
 type DrillComparison = { original: string; changed: string; change: string };
 type DrillOutcome = 'pending' | 'running' | 'passed' | 'failed' | 'exited' | 'inconclusive';
 type DrillCause = { id: string; title: string; advice: string; code?: string };

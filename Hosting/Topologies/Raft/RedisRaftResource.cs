@@ -43,7 +43,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     /// topologies.
     /// </summary>
     FailoverCommand ICustomCommands.Failover { get; } =
-        new("transfer-leader", "Transfer leader", "follows the new leader", "No writes are lost.");
+        new("transfer-leader", "Transfer leader", "follows the new primary", "No writes are lost.");
 
     internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
     [

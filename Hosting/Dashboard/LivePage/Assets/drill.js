@@ -33,7 +33,10 @@ function show() {
   button.classList.toggle('primary', !isRunning(drill));
   setChildren(button, isRunning(drill) ? [icon('stopped'), 'Cancel drill'] : [icon('play'), 'Run drill']);
   [scenarios, ...inputs].forEach(input => { input.disabled = isRunning(drill); });
-  setChildren(byId('drill-effect'), `A drill makes Redis fail for a few minutes and measures your apps. ${drill?.effect}`);
+  setChildren(
+    byId('drill-effect'),
+    `A drill makes Redis fail for a few minutes and measures your apps. ${drill?.effect} `,
+    drill?.traceUrl && html('a', { href: drill.traceUrl, target: '_blank', rel: 'noreferrer' }, 'View the trace of the last drill'));
   setChildren(byId('drill-preview'), drill?.comparison && !drill.report && drawComparison(drill.comparison));
   byId('drill-view').hidden = !drill?.report;
   if (drill?.report) {

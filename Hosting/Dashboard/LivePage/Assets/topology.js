@@ -103,6 +103,14 @@ function drawSlots(nodes) {
   ];
 }
 
+/** @param {TopologyView['failovers']} failovers */
+function drawFailovers(failovers) {
+  return html('li', { class: 'failovers' }, 'Failover traces:', failovers.map(({ oldPrimary, newPrimary, time, traceUrl }) => html(
+    'a',
+    { href: traceUrl, target: '_blank', rel: 'noreferrer', title: `The failover from ${oldPrimary} to ${newPrimary}` },
+    new Date(time).toLocaleTimeString())));
+}
+
 /** @param {TopologyView} topology */
 export function createTopology({ name }) {
   const status = html('span', { role: 'status' });
@@ -141,6 +149,7 @@ export function createTopology({ name }) {
       setChildren(slots, hasSlots && drawSlots(topology.nodes));
       setChildren(
         notes,
+        topology.failovers.length > 0 && drawFailovers(topology.failovers),
         topology.faults.map(fault => html('li', { class: 'error' }, icon('fault'), fault)),
         topology.problem && topology.faults.length === 0 && html('li', { class: topology.severity }, icon('warning'), topology.problem));
     },
