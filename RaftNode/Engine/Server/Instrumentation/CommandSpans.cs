@@ -59,8 +59,9 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 
     /// <summary>Records a span for a command that has just finished, if the quota allows it. Spans never contain keys or values.</summary>
     /// <remarks>
-    /// Unless they are slow, only commands that read or write data get a span, because PING and ROLE from monitoring tools would drown out
-    /// the rest. Commands replayed from a log get a span only if they are slow, because they were traced on the server that received them.
+    /// Monitoring, handshake and administration commands never start a trace, because even PING is slow on a busy machine. Scripts and
+    /// transactions start one only if they are slow. So do commands replayed from a log, which were traced on the server that received
+    /// them.
     /// </remarks>
     public void Add(Command command, CommandContext context, long nanoseconds, bool isSlow)
     {
@@ -73,7 +74,8 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
         }
 
         ref var left = ref isSlow ? ref _slowLeft : ref _left;
-        if (left == 0 || !(isSlow || (IsDataCommand(command) && !session.IsReplay)))
+        var qualifies = isSlow ? IsApplicationCommand(command) : IsDataCommand(command) && !session.IsReplay;
+        if (left == 0 || !qualifies || IsClientHousekeeping(context))
         {
             return;
         }
@@ -97,6 +99,16 @@ internal sealed class CommandSpans(SpanSettings settings, TimeProvider time)
 
     private static bool IsDataCommand(Command command) =>
         (command.Flags & (CommandFlags.ReadOnly | CommandFlags.Write)) != CommandFlags.None;
+
+    /// <summary>Returns whether a command uses data, publishes a message, or runs a script or a transaction.</summary>
+    private static bool IsApplicationCommand(Command command) =>
+        (command.UsesData && !command.Flags.Has(CommandFlags.Admin)) || command.Name == Transaction.ExecName;
+
+    /// <summary>
+    /// Returns whether a request is for StackExchange.Redis's tiebreaker key, which it reads in every handshake, or for its configuration
+    /// channel.
+    /// </summary>
+    private static bool IsClientHousekeeping(CommandContext context) => context.Count > 1 && context[1].StartsWith("__Booksleeve_"u8);
 
     private static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 }

@@ -64,6 +64,37 @@ public sealed class CommandSpansTests : IDisposable
     }
 
     [Fact]
+    public async Task Slow_monitoring_handshake_and_administration_commands_start_no_traces()
+    {
+        using var server = new InProcessServer("slowlog-log-slower-than 0");
+        using var connection = server.Connect();
+        await Eventually.Is(() => Task.FromResult(Spans("INCR", () => connection.Execute("INCR a")).Count > 0), WaitTimeout);
+        string[] requests =
+        [
+            "PING", "ROLE", "INFO commandstats", "SLOWLOG GET", "RAFT.INFO", "HELLO 2", "CLIENT SETNAME app", "SELECT 0", "ECHO a",
+            "CONFIG GET save", "ACL SETUSER app", "GET __Booksleeve_TieBreak", "PUBLISH __Booksleeve_MasterChanged *",
+        ];
+
+        Array.ForEach(requests, request => connection.Execute(request));
+
+        Assert.All(_spans, span => Assert.Equal("INCR", span.DisplayName));
+    }
+
+    [Theory]
+    [InlineData("EVAL", "EVAL return 0")]
+    [InlineData("PUBLISH", "PUBLISH news a")]
+    [InlineData("EXEC", "MULTI", "INCR a", "EXEC")]
+    public async Task A_slow_script_message_or_transaction_starts_a_trace(string name, params string[] requests)
+    {
+        using var server = new InProcessServer("trace-spans-per-second 0", "slowlog-log-slower-than 0");
+        using var connection = server.Connect();
+
+        await Eventually.Is(
+            () => Task.FromResult(Spans(name, () => Array.ForEach(requests, request => connection.Execute(request))).Count > 0),
+            WaitTimeout);
+    }
+
+    [Fact]
     public async Task Command_spans_are_rate_limited()
     {
         using var server = new InProcessServer("trace-spans-per-second 5", "slowlog-log-slower-than -1");
