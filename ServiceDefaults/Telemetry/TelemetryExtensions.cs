@@ -68,6 +68,9 @@ public static class TelemetryExtensions
 
         if (traces)
         {
+            // Aspire turns redaction off in development, but query strings contain cache keys.
+            builder.Configuration["OTEL_DOTNET_EXPERIMENTAL_ASPNETCORE_DISABLE_URL_QUERY_REDACTION"] = "false";
+            builder.Configuration["OTEL_DOTNET_EXPERIMENTAL_HTTPCLIENT_DISABLE_URL_QUERY_REDACTION"] = "false";
             telemetry.WithTracing(tracing => AddSources(tracing, builder.Environment.ApplicationName));
         }
 
@@ -88,7 +91,8 @@ public static class TelemetryExtensions
     private static void AddSources(TracerProviderBuilder tracing, string application) => tracing
         .AddAspNetCoreInstrumentation(requests => requests.Filter = IsNotHealthProbe)
         .AddHttpClientInstrumentation()
-        .AddSource(RedisLibrary, application);
+        .AddSource(RedisLibrary, application)
+        .AddProcessor(new BackgroundRedisFilter());
 
     /// <summary>
     /// Filters health probes out of traces. Orchestrators send them every few seconds, so they would drown out user requests.
