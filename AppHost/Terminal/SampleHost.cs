@@ -21,6 +21,7 @@ internal static class SampleHost
         ProxyExemption.Apply();
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout);
         builder.Services.AddHostedService<StatusReporter>().AddHostedService<HealthCheckTrigger>();
+        CertificateBanner.Suppress(builder);
         try
         {
             return await BuildAndRunAsync(builder) ? 0 : StartupError.ExitCode;

@@ -40,6 +40,15 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
+    public async Task No_certificate_error_is_shown()
+    {
+        var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
+
+        await Assertions.Expect(dashboard.State("api")).ToHaveAttributeAsync("title", "Running");
+        await Assertions.Expect(dashboard.Page.GetByText("No trusted development certificate")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
     public async Task Collapsing_a_topology_hides_its_nodes()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
