@@ -36,4 +36,4 @@ if (SampleSettings.IsCacheEnabled(builder))
 return await SampleHost.RunAsync(builder);
 
 IResourceBuilder<ProjectResource> AddStore(string name) =>
-    builder.AddProject<Projects.Storefront>(name).WithHttpEndpoint().WithExplicitStart();
+    builder.AddProject<Projects.Storefront>(name).WithHttpEndpoint().WithExplicitStart().WithShortExportTimeout();

@@ -33,9 +33,7 @@ internal static class ApiSettings
         var port = ReadPort(api.ApplicationBuilder);
         api.WithEndpoint("http", endpoint => (endpoint.Port, endpoint.IsProxied) = (port, false));
         AddProbes(api);
-
-        // Use a 1-second export timeout. The default of 10 seconds would delay the API's shutdown if the dashboard has already exited.
-        api.WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000");
+        api.WithShortExportTimeout();
         ForwardRedisSettings(api, defaultMode);
     }
 

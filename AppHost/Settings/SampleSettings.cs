@@ -38,6 +38,13 @@ internal static class SampleSettings
         return redis;
     }
 
+    /// <summary>
+    /// Sets a 1-second timeout for telemetry exports. The default of 10 seconds would delay the project's shutdown if the dashboard has
+    /// already exited.
+    /// </summary>
+    public static IResourceBuilder<ProjectResource> WithShortExportTimeout(this IResourceBuilder<ProjectResource> project) =>
+        project.WithEnvironment("OTEL_EXPORTER_OTLP_TIMEOUT", "1000");
+
     private static T ExitIfInvalid<T>(Func<T> configure)
     {
         try

@@ -21,7 +21,7 @@ public sealed class LayeringTests
         ["StartupHook"] = [],
         ["Hosting"] = ["RedisLib", "RaftNode", "StartupHook"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],
-        ["Storefront"] = ["Resilience"],
+        ["Storefront"] = ["Resilience", "ServiceDefaults"],
         ["AppHost"] = ["Hosting", "ApiService", "Storefront", "RaftNode"],
         ["RaftNode.Engine"] = ["RedisLib.Resp"],
         ["RaftNode"] = ["RaftNode.Engine"],
