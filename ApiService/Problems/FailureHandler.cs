@@ -27,20 +27,18 @@ internal sealed class FailureHandler(
         {
             BadHttpRequestException bad => new ProblemDetails { Status = bad.StatusCode, Detail = bad.Message },
             BusyException busy => Busy(httpContext, busy),
-            _ when RedisFailure.From(exception) is { } failure => Describe(httpContext, exception, failure),
+            _ when RedisFailure.From(exception) is { } failure => Describe(httpContext, failure),
             _ => Unexpected(httpContext, exception),
         };
         httpContext.Response.StatusCode = problem.Status ?? StatusCodes.Status500InternalServerError;
         return await problems.TryWriteAsync(new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = problem });
     }
 
-    private ProblemDetails Describe(HttpContext context, Exception exception, RedisFailure failure)
+    private ProblemDetails Describe(HttpContext context, RedisFailure failure)
     {
         var topology = GetTopologyName(context);
-
-        // Log only the code of an error reply, because its text can quote the key and the value.
-        var reason = exception is RedisServerException reply ? $"{failure.Title} ({reply.Code})" : failure.Detail;
-        ProblemsLog.CallFailed(logger, context.Request.Method, topology, failure.Node?.ToString() ?? NoNode, failure.Status, reason);
+        ProblemsLog.CallFailed(
+            logger, context.Request.Method, topology, failure.Node?.ToString() ?? NoNode, failure.Status, failure.Detail);
         if (failure.RetryAfterSeconds is { } seconds)
         {
             context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using ApiService.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,6 +8,9 @@ using TestServers;
 
 namespace ApiService.Tests.Telemetry;
 
+/// <summary>These tests run alone, because another API in the process would redact the same spans and hide a leak.</summary>
+[CollectionDefinition(nameof(PrivacyTests), DisableParallelization = true)]
+[Collection(nameof(PrivacyTests))]
 public sealed class PrivacyTests
 {
     /// <summary>The text that the key, the value and the password have in common.</summary>
@@ -25,6 +29,7 @@ public sealed class PrivacyTests
             replicas: 0, password: $"{Secret}-password", configLines: "rename-command SET \"\"");
         var settings = Support.Topologies.SettingsFor(servers);
         settings["Redis:Client"] = client;
+        settings["Redis:OperationTimeout"] = "3000";
         settings["OTEL_EXPORTER_OTLP_ENDPOINT"] = $"http://127.0.0.1:{FreePorts.Next()}";
         settings["OTEL_EXPORTER_OTLP_TIMEOUT"] = "100";
 
@@ -39,9 +44,8 @@ public sealed class PrivacyTests
         await servers.DataNodes[0].KillAsync();
         await api.GetAsync($"/cache?key={Secret}-key", HttpStatusCode.ServiceUnavailable);
 
-        // The listener also receives spans from other tests in this process, so wait for one with this API's port.
-        await Eventually.Is(() => spans.All.Any(span =>
-            span.GetTagItem("http.response.status_code") is 503 && api.Client.BaseAddress!.Port.Equals(span.GetTagItem("server.port"))));
+        await Eventually.Is(() =>
+            spans.All.Any(span => span.Kind == ActivityKind.Server && span.GetTagItem("http.response.status_code") is 503));
 
         // Skip the spans of the test's own HTTP client.
         var recorded = spans.All.Where(span => span.Source.Name != "System.Net.Http")
