@@ -184,7 +184,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var before = await MasterAsync(dashboard);
 
-        await dashboard.Row("sentinel").Locator("fluent-button[title*='replica to master']").ClickAsync();
+        await dashboard.Row("sentinel").Locator("fluent-button[title*='replica to primary']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("replica");
         Assert.NotEqual(before, await MasterAsync(dashboard));
@@ -213,13 +213,32 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
+    public async Task The_live_page_links_a_failover_to_its_trace_and_so_do_the_logs()
+    {
+        var live = await LivePageTests.OpenAsync(run.AppHost, run.Browser);
+        await live.ClickAsync("[data-topology=master-replica] h2 button");
+        await live.ClickAsync("[data-command=fail-over] > button");
+        await Assertions.Expect(live.Locator(".result.success")).ToBeVisibleAsync();
+        var trace = new Uri((await live.Locator("[data-topology=master-replica] .failovers a").First.GetAttributeAsync("href"))!);
+        Assert.Equal(run.AppHost.DashboardLogin.Authority, trace.Authority);
+
+        var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace.Segments[^1]);
+        await dashboard.ExpectSpanAsync("planned failover to master-replica-", "master-replica");
+        await dashboard.ExpectSpanAsync("promotion of master-replica-", "master-replica");
+        await dashboard.ScreenshotAsync("failover-trace");
+
+        await dashboard.GoAsync($"/structuredlogs?traceId={trace.Segments[^1]}");
+        await Assertions.Expect(dashboard.Page.GetByText("from replica to primary")).ToBeVisibleAsync();
+    }
+
+    [Fact]
     public async Task The_transfer_leader_button_moves_the_leader_and_the_page_shows_it()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var before = await LeaderAsync(dashboard);
         await dashboard.ScreenshotAsync("raft");
 
-        await dashboard.Row("raft").Locator("fluent-button[title*='follower to leader']").ClickAsync();
+        await dashboard.Row("raft").Locator("fluent-button[title*='follower to primary']").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("follower");
         Assert.NotEqual(before, await LeaderAsync(dashboard));

@@ -54,6 +54,7 @@ public sealed class LivePageDrillTests
 
         await Expect(page.Locator(".drill-details")).ToContainTextAsync("Saved as", new() { Timeout = DrillTimeout });
         await Expect(page.Locator("#drill-view")).ToContainTextAsync($"The drill of {topology} passed");
+        await Expect(page.GetByRole(AriaRole.Link, new() { Name = "View the trace" })).ToBeVisibleAsync();
         await Expect(page.Locator("td[data-outcome]:not([data-outcome=passed])")).ToHaveCountAsync(0);
         await Expect(page.Locator("#drill-view")).ToContainTextAsync($"POST /{topology}/cache");
         Assert.DoesNotContain("api has exited", appHost.Output, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using RedisLib.IntegrationTests;
 using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Control.Status;
@@ -21,6 +22,19 @@ public sealed class ServerMetricsTests
     [ServerFact(CurrentServers.Valkey)]
     public Task The_metrics_match_Valkey() => AssertMetricsAsync(
         "measured-valkey", (builder, name) => builder.AddRedisServer(name).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
+
+    [Fact]
+    public async Task A_slow_command_is_logged_without_its_arguments()
+    {
+        await using var application = await TestApplication.StartAsync(builder =>
+            builder.AddRedisServer("cache").WithRedisConfiguration("slowlog-log-slower-than", "20000"));
+        await application.RunAsync("cache-1", "EVAL", "for i = 1, 3e7 do end -- zebra", 1, "zebra");
+
+        var lines = application.Services.GetRequiredService<ResourceLoggerService>().WatchAsync("cache").SelectMany(batch => batch);
+        var line = await lines.FirstAsync(one => one.Content.Contains("slow command", StringComparison.Ordinal), application.Deadline);
+
+        Assert.Matches(@"cache: slow command: EVAL took [\d.]+ ms on cache-1\.$", line.Content);
+    }
 
     private static async Task AssertMetricsAsync(
         string name, Func<IDistributedApplicationBuilder, string, IResourceBuilder<RedisServerResource>> add)
