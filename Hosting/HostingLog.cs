@@ -158,7 +158,7 @@ internal static partial class HostingLog
     [LoggerMessage(68, LogLevel.Information, "{Topology}: {Node} changed its role from {OldRole} to {NewRole}.")]
     public static partial void RoleChanged(ILogger logger, string topology, string node, string oldRole, string newRole);
 
-    [LoggerMessage(69, LogLevel.Information, "{Topology}: {Node} started a full resynchronization of {Count} of its replicas.")]
+    [LoggerMessage(69, LogLevel.Information, "{Topology}: {Node} started {Count} full resynchronization(s).")]
     public static partial void FullResynchronization(ILogger logger, string topology, string node, long count);
 
     [LoggerMessage(70, LogLevel.Warning, "{Topology}: slow command: {Command} took {Milliseconds:0.0} ms on {Node}.")]

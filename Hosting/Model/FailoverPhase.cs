@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Model;
 
-/// <summary>Describes a phase of a failover, which ends when any server logs a certain message.</summary>
+/// <summary>Describes a phase of a failover, which ends when a server logs a certain message.</summary>
 /// <param name="Name">The name of the phase's span.</param>
 /// <param name="Messages">The texts that end the phase if a log line contains one of them.</param>
 internal sealed record FailoverPhase(string Name, params string[] Messages)
@@ -8,10 +8,16 @@ internal sealed record FailoverPhase(string Name, params string[] Messages)
     /// <summary>Gets a value indicating whether the phase occurs only in a planned failover.</summary>
     public bool IsPlannedOnly { get; init; }
 
+    /// <summary>Gets a value indicating whether the phase occurs only after the primary has failed.</summary>
+    public bool NeedsFailure { get; init; }
+
+    /// <summary>Gets a value indicating whether only the new primary's log counts, because other shards log the same messages.</summary>
+    public bool IsOnNewPrimary { get; init; }
+
     /// <summary>Gets a value indicating whether the phase follows the promotion instead of preceding it.</summary>
     public bool FollowsPromotion { get; init; }
 
     /// <summary>Creates the phase of a planned failover in which the replica receives the last writes.</summary>
     public static FailoverPhase CatchUp(params string[] messages) =>
-        new("catch-up: the replica receives the last writes", messages) { IsPlannedOnly = true };
+        new("catch-up: the replica receives the last writes", messages) { IsPlannedOnly = true, IsOnNewPrimary = true };
 }

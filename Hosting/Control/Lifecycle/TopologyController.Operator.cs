@@ -102,7 +102,7 @@ internal sealed partial class TopologyController
 
     private async Task<FailoverResult> RunPromotionAsync(PromotionReason reason, RedisEndpoint? replica, Func<Task<FailoverResult>> promote)
     {
-        var failover = Telemetry.Failovers.BeginRequest(reason, replica is { } chosen ? GetName(chosen) : null);
+        var request = Telemetry.Failovers.BeginRequest(reason, replica is { } chosen ? GetName(chosen) : null);
         FailoverResult? result = null;
         try
         {
@@ -112,7 +112,7 @@ internal sealed partial class TopologyController
         {
             _masterTracker.EndPromotion();
             var promoted = result is null ? null : GetName(result.NewMaster);
-            Telemetry.Failovers.EndRequest(failover, promoted, isLossless: result is { MayHaveLostWrites: false });
+            Telemetry.Failovers.EndRequest(request, promoted, isLossless: result is { MayHaveLostWrites: false });
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed partial class TopologyController
     {
         if (!_guard.IsEnabled || Description is null)
         {
-            return await stop().ConfigureAwait(false);
+            return await StopUnguardedAsync(node, stop).ConfigureAwait(false);
         }
 
         ExecuteCommandResult? result = null;
@@ -186,7 +186,8 @@ internal sealed partial class TopologyController
             // Without automatic failover, any primary that has exited can be replaced. One that is still running could accept writes.
             logged = awaited;
             var missing = _plan.Resource.NeedsOperator ? [.. _guard.GetMissingPrimaries(observed).Where(HasExited)] : awaited;
-            foreach (var primary in missing.Except(awaited).Except(since.Keys))
+            foreach (var primary in missing.Except(awaited).Except(since.Keys)
+                .Where(one => _plan.Resource.Settings.AvailabilityAfter is null && !_guard[one].IsStopping))
             {
                 HostingLog.WaitingForOperator(_logger, _plan.Name, GetName(primary));
             }

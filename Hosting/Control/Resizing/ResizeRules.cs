@@ -99,7 +99,7 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         if (GetMaster(node) is not { } master)
         {
             return plan.Resource.NeedsOperator && (Describe(node)?.Role == NodeRole.Master || Diverged.Contains(node))
-                ? "it's a second primary, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it first"
+                ? "it's a second primary, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it"
                 : null;
         }
 

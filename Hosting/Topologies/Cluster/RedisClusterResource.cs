@@ -42,10 +42,14 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
     [
-        new($"detection: no reply for {(long)Settings.ClusterNodeTimeout.TotalMilliseconds} ms", "as failing", "FAIL message received"),
+        new($"detection: no reply for {(long)Settings.ClusterNodeTimeout.TotalMilliseconds} ms", "Start of election delayed")
+        {
+            NeedsFailure = true,
+            IsOnNewPrimary = true,
+        },
         FailoverPhase.CatchUp("manual failover can start"),
-        new("election delay", "Starting a failover election"),
-        new("election: the other primaries vote", "Failover election won"),
+        new("election delay", "Starting a failover election") { IsOnNewPrimary = true },
+        new("election: the other primaries vote", "Failover election won") { IsOnNewPrimary = true },
     ];
 
     internal override NodeSwitch? PromotionSetting =>

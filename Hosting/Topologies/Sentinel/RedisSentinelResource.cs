@@ -49,7 +49,7 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
         new("preparation", "+try-failover") { IsPlannedOnly = true },
         new("election of the leading sentinel", "+elected-leader"),
         new("selection of a replica", "+selected-slave"),
-        new("waiting for the sentinel's next poll, and catch-up", "Failover request received") { IsPlannedOnly = true },
+        new("catch-up, timed for the sentinel's next poll", "Failover request received") { IsPlannedOnly = true },
         new("announcement to clients", "+switch-master") { FollowsPromotion = true },
     ];
 

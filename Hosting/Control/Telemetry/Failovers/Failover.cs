@@ -17,6 +17,12 @@ internal sealed class Failover(TopologyTrace trace)
 
     public PromotionRequest? Request { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the old primary has missed a poll.</summary>
+    public bool WasSilent { get; set; }
+
+    /// <summary>Gets or sets a value indicating whether the old primary was serving after the failure or the request.</summary>
+    public bool HasRecovered { get; set; }
+
     /// <summary>Gets or sets the time of the promotion or, if there was none, of the poll that found the old primary serving.</summary>
     public TimeRange Outcome { get; set; }
 
@@ -61,15 +67,19 @@ internal enum PromotionReason
 }
 
 /// <summary>Describes a promotion that the AppHost performs.</summary>
-internal sealed record PromotionRequest(PromotionReason Reason, DateTimeOffset Start)
+internal sealed class PromotionRequest(PromotionReason reason, DateTimeOffset start)
 {
-    /// <summary>Gets the time at which the request completed or failed, or null if it's in progress.</summary>
-    public DateTimeOffset? End { get; init; }
+    public PromotionReason Reason => reason;
 
-    /// <summary>Gets the name of the promoted replica, or null unless the request has succeeded.</summary>
-    public string? Promoted { get; init; }
+    public DateTimeOffset Start => start;
 
-    public bool IsLossless { get; init; }
+    /// <summary>Gets or sets the time at which the request completed or failed, or null if it's in progress.</summary>
+    public DateTimeOffset? End { get; set; }
+
+    /// <summary>Gets or sets the name of the promoted replica, or null unless the request has succeeded.</summary>
+    public string? Promoted { get; set; }
+
+    public bool IsLossless { get; set; }
 }
 
 /// <summary>Reports the outcome of a failover, or that a node has begun to follow the new primary.</summary>

@@ -76,25 +76,25 @@ internal sealed class FailoverMonitor(
     /// <summary>Records that the AppHost begins to promote a replica.</summary>
     /// <param name="reason">The reason for the promotion.</param>
     /// <param name="replica">The name of the replica, or null if the administrator chooses one.</param>
-    public Failover BeginRequest(PromotionReason reason, string? replica)
+    public PromotionRequest BeginRequest(PromotionReason reason, string? replica)
     {
         lock (_gate)
         {
-            return _tracker.RecordRequest(new(reason, services.Time.GetUtcNow()), replica);
+            var request = new PromotionRequest(reason, services.Time.GetUtcNow());
+            _tracker.RecordRequest(request, replica);
+            return request;
         }
     }
 
     /// <summary>Records the result of a promotion.</summary>
-    /// <param name="failover">The value that <see cref="BeginRequest"/> returned.</param>
+    /// <param name="request">The value that <see cref="BeginRequest"/> returned.</param>
     /// <param name="promoted">The name of the new primary, or null if the promotion failed.</param>
     /// <param name="isLossless">Whether the new primary is known to have every write.</param>
-    public void EndRequest(Failover failover, string? promoted, bool isLossless)
+    public void EndRequest(PromotionRequest request, string? promoted, bool isLossless)
     {
         lock (_gate)
         {
-            failover.Request = failover.Request is { } request
-                ? request with { End = services.Time.GetUtcNow(), Promoted = promoted, IsLossless = isLossless }
-                : null;
+            (request.End, request.Promoted, request.IsLossless) = (services.Time.GetUtcNow(), promoted, isLossless);
         }
     }
 
@@ -110,9 +110,11 @@ internal sealed class FailoverMonitor(
             }
 
             var updates = _tracker.Observe(sample);
-            foreach (var node in sample.Nodes.Where(node => node.Role != NodeRole.Unknown))
+
+            // Start with the replicas, whose links identify the failover that a full resynchronization belongs to.
+            foreach (var node in sample.Nodes.Where(node => node.Role != NodeRole.Unknown).OrderBy(node => node.Role == NodeRole.Master))
             {
-                var closed = updates.FirstOrDefault(update => (update.Follower?.Node ?? update.Failover.OldPrimary) == node.Name);
+                var closed = updates.FirstOrDefault(one => one.Follower?.Node == node.Name || one.Failover.NewPrimary == node.Name);
                 LogChanges(node, closed?.Failover ?? _tracker.Find(node.Name));
             }
 
@@ -150,7 +152,10 @@ internal sealed class FailoverMonitor(
         var hasRestarted = node.Info.GetValueOrDefault("run_id") != before.Info.GetValueOrDefault("run_id");
         if (node.Info.GetNumber("sync_full") - (hasRestarted ? 0 : before.Info.GetNumber("sync_full")) is > 0 and var count)
         {
-            HostingLog.FullResynchronization(createLogger(failover, isRoutine: true), plan.Name, node.Name, count);
+            // Link to the failover that one of the node's replicas is still recovering from.
+            var rejoining = _lastReplies.Values.Where(one => one.Follows == node.Name).Select(one => _tracker.Find(one.Name));
+            var logger = createLogger(failover ?? rejoining.FirstOrDefault(one => one is not null), isRoutine: true);
+            HostingLog.FullResynchronization(logger, plan.Name, node.Name, count);
         }
     }
 }

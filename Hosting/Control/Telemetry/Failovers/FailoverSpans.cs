@@ -42,9 +42,9 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
 
     private DateTimeOffset Promotion => LoggedPromotion ?? failover.Outcome.Latest;
 
-    /// <summary>Gets the failure that led to the failover. A poll that was missed during a planned failover isn't one.</summary>
-    private PrimaryFailure? Failure => failover is { Request: { } request, Failure: { IsConfirmed: false } missed }
-        && missed.Time.Latest > request.Start ? null : failover.Failure;
+    /// <summary>Gets the failure that led to the failover. A missed poll or an exit during a successful handover isn't one.</summary>
+    private PrimaryFailure? Failure => failover is { Request: { } request, Failure: { IsInjected: false } seen }
+        && seen.Time.Latest > request.Start && (request.IsLossless || !seen.IsConfirmed) ? null : failover.Failure;
 
     private bool IsPlanned => Failure is null && failover.Request is { Reason: PromotionReason.Planned };
 
@@ -129,7 +129,7 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
         {
             foreach (var phase in selected)
             {
-                if (TrustedLog.Find(node: null, new(GetCursor(), limit), phase.Messages) is { } end)
+                if (TrustedLog.Find(phase.IsOnNewPrimary ? failover.NewPrimary : null, new(GetCursor(), limit), phase.Messages) is { } end)
                 {
                     spans.Add(CreateSpan(phase.Name, GetCursor(), end < limit ? end : limit, ServerSource));
                 }
@@ -142,7 +142,8 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
             spans.Add(CreateSpan($"waiting for {awaited}", start, request.Start, AppHostSource));
         }
 
-        AddLogged(phases.Where(phase => !phase.FollowsPromotion && (IsPlanned || !phase.IsPlannedOnly)), Promotion);
+        var applicable = phases.Where(phase => (IsPlanned || !phase.IsPlannedOnly) && (Failure is not null || !phase.NeedsFailure));
+        AddLogged(applicable.Where(phase => !phase.FollowsPromotion), Promotion);
         spans.Add(CreateSpan($"promotion of {failover.NewPrimary}", GetCursor(), LoggedPromotion, failover.Outcome, failover.NewPrimary));
         AddLogged(phases.Where(phase => phase.FollowsPromotion), Promotion + LastPhaseLimit);
         return spans;

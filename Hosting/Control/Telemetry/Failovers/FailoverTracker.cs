@@ -4,10 +4,13 @@ using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 
 namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
-/// <summary>Detects failovers by comparing successive polls of a topology. This class is pure, and isn't thread-safe.</summary>
+/// <summary>Detects failovers by comparing successive polls of a topology. This class isn't thread-safe.</summary>
 /// <param name="startTrace">Starts the trace of a possible failover.</param>
 internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
 {
+    /// <summary>The time after a recovery or a failed request in which the servers can still complete the failover.</summary>
+    private static readonly TimeSpan LatePromotionLimit = TimeSpan.FromSeconds(3);
+
     /// <summary>The last poll in which each shard's primary was serving, keyed by node name.</summary>
     private readonly Dictionary<string, (NodeSample Node, DateTimeOffset Time)> _primaries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, NodeHistory> _nodes = new(StringComparer.Ordinal);
@@ -22,35 +25,32 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
     public Failover? Current => _open.FindLast(failover => failover.IsConfirmed);
 
     /// <summary>Returns the failover that affects a node, or null.</summary>
-    public Failover? Find(string node) =>
-        _settling.Find(failover => failover.Followers.Contains(node) || failover.NewPrimary == node) ?? Current;
+    public Failover? Find(string node) => _settling.Find(failover => failover.Followers.Contains(node)) ?? Current;
 
     /// <summary>Forgets the primaries, so that the next one isn't the result of a failover.</summary>
     public void Reset()
     {
         _primaries.Clear();
-        _open.Clear();
+        _open.RemoveAll(failover => failover.NewPrimary is null && !failover.HasRecovered);
         _settling.Clear();
     }
 
-    /// <summary>Records an injected fault. It's ignored unless the node is a primary that hasn't already failed.</summary>
+    /// <summary>Records an injected fault. It's ignored unless the node is a primary that is still responding.</summary>
     public void RecordFault(string node, string cause, TimeRange time)
     {
-        if (_primaries.ContainsKey(node) && Open(node) is { Failure: not { IsInjected: true } } failover)
+        if (_primaries.ContainsKey(node) && Open(node) is not { WasSilent: true, Failure.IsConfirmed: true } and var failover)
         {
             failover.Failure = new(cause, time) { IsInjected = true, IsConfirmed = true };
         }
     }
 
-    /// <summary>Records that the AppHost begins to promote a replica. The caller updates the request when it ends.</summary>
+    /// <summary>Records that the AppHost begins to promote a replica.</summary>
     /// <param name="request">The request.</param>
     /// <param name="replica">The name of the replica, or null if the administrator chooses one.</param>
-    public Failover RecordRequest(PromotionRequest request, string? replica)
+    public void RecordRequest(PromotionRequest request, string? replica)
     {
         var primary = _primaries.Count == 1 ? _primaries.Keys.First() : _nodes.GetValueOrDefault(replica ?? "")?.Follows;
-        var failover = Open(primary);
-        failover.Request = request;
-        return failover;
+        Open(primary).Request = request;
     }
 
     /// <summary>Records a poll, and returns what it has revealed. Polls must be in chronological order.</summary>
@@ -59,6 +59,12 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         foreach (var node in sample.Nodes)
         {
             _nodes[node.Name] = _nodes.GetValueOrDefault(node.Name, new()).Update(node, sample.Time);
+        }
+
+        // Stopping the whole topology isn't a failure.
+        if (sample.Nodes.Count > 1 && sample.Nodes.All(node => node.HasExited) && !_open.Exists(one => one.Failure is { IsInjected: true }))
+        {
+            Reset();
         }
 
         foreach (var (primary, lastSeen) in _primaries.Values.ToList())
@@ -77,7 +83,8 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         return [.. CloseFailovers(sample), .. FindFollowers(sample)];
     }
 
-    private Failover? FindOpen(string? primary) => _open.Find(failover => failover.OldPrimary == primary && failover.NewPrimary is null);
+    private Failover? FindOpen(string? primary, bool hasRecovered = false) => _open.FindLast(
+        failover => failover.OldPrimary == primary && failover.NewPrimary is null && failover.HasRecovered == hasRecovered);
 
     private Failover Open(string? primary)
     {
@@ -94,47 +101,76 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
     private void Compare(NodeSample primary, DateTimeOffset lastSeen, TopologySample sample)
     {
         var now = sample.Nodes.FirstOrDefault(node => node.Name == primary.Name);
-        var others = sample.Nodes.Where(node => node.IsPrimary && node.Name != primary.Name && node.IsInShardOf(primary));
-
-        // A partitioned Cluster primary keeps its role, so it counts as replaced as soon as its replica has been promoted.
-        var successor = others.FirstOrDefault(
-            node => now is not { IsPrimary: true } || _nodes[node.Name].Promotion?.Latest == sample.Time.Latest);
-
-        if (now is { Role: NodeRole.Unknown } && Open(primary.Name) is { Failure: not { IsInjected: true } } failed)
+        if (now is { Role: NodeRole.Unknown })
         {
-            // A replica that claims the role shows that the servers agree on the failure.
-            var isConfirmed = now.HasExited
-                || sample.Nodes.Any(node => node.Role == NodeRole.Master && _nodes[node.Name].Follows == primary.Name && !node.IsPrimary);
-            var time = failed.Failure?.Time ?? new(lastSeen, sample.Time.Latest);
-            if (isConfirmed || failed.Failure is null)
-            {
-                failed.Failure = new(now.HasExited ? "exited" : "stopped responding", time) { IsConfirmed = isConfirmed };
-            }
+            RecordSilence(now, lastSeen, sample);
         }
 
-        if (successor is null)
+        var others = sample.Nodes.Where(node => node.IsPrimary && node.Name != primary.Name && node.IsInShardOf(primary)).ToList();
+        if (others.Find(node => IsSuccessor(node, primary, now, sample.Time)) is { } successor)
         {
-            return;
-        }
-
-        _primaries.Remove(primary.Name);
-        if (_primaries.ContainsKey(successor.Name))
-        {
-            // The slots have moved to another shard.
-            _open.RemoveAll(failover => failover.OldPrimary == primary.Name);
-        }
-        else
-        {
-            _primaries[successor.Name] = (successor, sample.Time.Earliest);
             RecordPromotion(primary, successor, now, new(lastSeen, sample.Time.Latest));
+            _primaries.Remove(primary.Name);
+            _primaries[successor.Name] = (successor, sample.Time.Earliest);
+            _nodes[primary.Name] = _nodes[primary.Name].Replace();
+        }
+        else if (others.Count > 0 && primary.Slots.Count > 0 && now is not ({ IsPrimary: true } or { Role: NodeRole.Unknown }))
+        {
+            // The slots have moved to other shards.
+            _primaries.Remove(primary.Name);
+            _open.RemoveAll(failover => failover.OldPrimary == primary.Name);
         }
     }
 
+    private void RecordSilence(NodeSample primary, DateTimeOffset lastSeen, TopologySample sample)
+    {
+        var failover = Open(primary.Name);
+        failover.WasSilent = true;
+
+        // A replica that claims the role shows that the servers agree on the failure.
+        var isConfirmed = primary.HasExited || sample.Nodes.Any(node =>
+            node is { Role: NodeRole.Master, IsPrimary: false } && _nodes[node.Name] is { IsReplaced: false } history
+            && history.Follows == primary.Name);
+        if (failover.Failure is null || (isConfirmed && !failover.Failure.IsInjected))
+        {
+            var time = failover.Failure?.Time ?? new(lastSeen, sample.Time.Latest);
+            failover.Failure = new(primary.HasExited ? "exited" : "stopped responding", time) { IsConfirmed = isConfirmed };
+        }
+    }
+
+    /// <summary>Returns whether a node that serves a primary's data has replaced that primary.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="primary">The primary in the last poll in which it was serving.</param>
+    /// <param name="now">The primary in this poll, or null if it has left the topology.</param>
+    /// <param name="poll">The time of this poll.</param>
+    private bool IsSuccessor(NodeSample node, NodeSample primary, NodeSample? now, TimeRange poll) => _nodes[node.Name] switch
+    {
+        _ when _primaries.ContainsKey(node.Name) => false,
+
+        // A former primary that still claims the role doesn't take over merely because the current one misses a poll.
+        { IsReplaced: true } => !node.IsPartitioned && now is null or { Role: NodeRole.Replica } or { HasExited: true },
+
+        // Another shard can have some of the slots during a resize.
+        { Follows: var followed } when primary.Slots.Count > 0 && followed != primary.Name => false,
+
+        // A partitioned Cluster primary keeps its role after its replica has been promoted.
+        { Promotion: var promotion } => now is not { IsPrimary: true } || promotion?.Latest == poll.Latest,
+    };
+
     private void RecordPromotion(NodeSample primary, NodeSample successor, NodeSample? primaryNow, TimeRange time)
     {
-        var failover = FindOpen(primary.Name) ?? FindOpen(primary: null) ?? Open(primary.Name);
+        var unassigned = FindOpen(primary: null);
+        var failover = FindOpen(primary.Name) ?? unassigned
+            ?? FindOpen(primary.Name, hasRecovered: true) ?? FindOpen(primary: null, hasRecovered: true) ?? Open(primary.Name);
+        if (unassigned is not null && unassigned != failover && failover.Request is null)
+        {
+            failover.Request = unassigned.Request;
+            _open.Remove(unassigned);
+        }
+
         (failover.OldPrimary, failover.NewPrimary) = (primary.Name, successor.Name);
         failover.Outcome = _nodes[successor.Name].Promotion ?? time;
+        _nodes[successor.Name] = _nodes[successor.Name] with { IsReplaced = false };
 
         // The promoted replica keeps the ID of the old replication stream, and the first offset that it didn't get from that stream.
         var source = new[] { primaryNow, primary }.FirstOrDefault(node => node?.Info.GetValueOrDefault("master_replid") is { } id
@@ -151,31 +187,27 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
     /// <summary>Closes the failovers that have an outcome, and returns those for which there is evidence.</summary>
     private List<FailoverUpdate> CloseFailovers(TopologySample sample)
     {
-        List<FailoverUpdate> updates = [];
-        foreach (var failover in _open.Where(one => one.Request is null || one.Request.End <= sample.Time.Earliest).ToList())
+        var finished = _open.Where(one => one.Request is null || one.Request.End <= sample.Time.Earliest).ToList();
+        foreach (var failover in finished.Where(one => one is { NewPrimary: null, HasRecovered: false }))
         {
             var isServing = failover.OldPrimary is null
                 || sample.Nodes.Any(node => node.Name == failover.OldPrimary && node is { IsPrimary: true, IsPartitioned: false });
-            if (failover.NewPrimary is not null)
+            if (isServing && !(failover.Failure?.Time.Latest > sample.Time.Earliest))
             {
-                _settling.Add(failover);
+                (failover.HasRecovered, failover.Outcome) = (true, sample.Time);
             }
-            else if (isServing && !(failover.Failure?.Time.Latest > sample.Time.Earliest))
-            {
-                failover.Outcome = sample.Time;
-            }
-            else
+            else if (failover is { Request.Promoted: null, Failure: not null })
             {
                 // A request that has failed doesn't explain a later promotion.
-                failover.Request = failover is { Request.Promoted: null, Failure: not null } ? null : failover.Request;
-                continue;
+                failover.Request = null;
             }
-
-            _open.Remove(failover);
-            updates.AddRange(failover.IsConfirmed ? [new(failover)] : []);
         }
 
-        return updates;
+        var closed = finished.FindAll(failover => failover.NewPrimary is not null
+            || (failover.HasRecovered && (!failover.IsConfirmed || sample.Time.Earliest - failover.Outcome.Latest > LatePromotionLimit)));
+        _open.RemoveAll(closed.Contains);
+        _settling.AddRange(closed.Where(failover => failover.NewPrimary is not null));
+        return [.. closed.Where(failover => failover.IsConfirmed).Select(failover => new FailoverUpdate(failover))];
     }
 
     private List<FailoverUpdate> FindFollowers(TopologySample sample)

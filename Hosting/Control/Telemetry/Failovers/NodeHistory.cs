@@ -15,9 +15,16 @@ internal sealed record NodeHistory
     /// <summary>Gets the time at which the node last became a healthy replica, or changed its primary.</summary>
     public TimeRange Link { get; private init; }
 
+    /// <summary>Gets a value indicating whether the node was replaced as the primary, and hasn't been a replica since.</summary>
+    public bool IsReplaced { get; init; }
+
     private DateTimeOffset? LastSeenAsReplica { get; init; }
 
     private (string? HealthyLink, DateTimeOffset? Time) LastPoll { get; init; }
+
+    /// <summary>Returns the history after a replica has replaced the node. A node that already follows it needs no change.</summary>
+    public NodeHistory Replace() =>
+        LastSeenAsReplica == LastPoll.Time ? this : this with { IsReplaced = true, Promotion = null, LastSeenAsReplica = null };
 
     public NodeHistory Update(NodeSample node, TimeRange poll)
     {
@@ -29,7 +36,8 @@ internal sealed record NodeHistory
         };
         return node.Role switch
         {
-            NodeRole.Replica => updated with { Follows = node.Follows ?? Follows, LastSeenAsReplica = poll.Earliest, Promotion = null },
+            NodeRole.Replica =>
+                updated with { Follows = node.Follows ?? Follows, LastSeenAsReplica = poll.Earliest, Promotion = null, IsReplaced = false },
             NodeRole.Master when Promotion is null && LastSeenAsReplica is { } before =>
                 updated with { Promotion = new(before, poll.Latest) },
             _ => updated,

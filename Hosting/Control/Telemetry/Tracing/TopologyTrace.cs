@@ -58,7 +58,8 @@ internal sealed class TopologyTrace
         }
         finally
         {
-            Activity.Current = current;
+            // An activity that has stopped can't become current again.
+            Activity.Current = current is { IsStopped: false } ? current : null;
         }
     }
 }

@@ -46,7 +46,7 @@ public sealed class ResizeRunTests : IDisposable
         await controller.PollAsync(application.Deadline);
         await application.ExecuteAsync("cache-3", KnownResourceCommands.StopCommand);
 
-        await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, node: null, "it's a second master");
+        await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, node: null, "it's a second primary");
     }
 
     [Fact]

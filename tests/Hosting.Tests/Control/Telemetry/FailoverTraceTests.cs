@@ -25,6 +25,18 @@ public sealed class FailoverTraceTests
         "traced-valkey", RedisMode.Cluster, "detection,election delay,election:", CurrentServers.Find(CurrentServers.Valkey));
 
     [Fact]
+    public async Task Stopping_a_Raft_leader_is_a_planned_failover()
+    {
+        using var telemetry = new RecordedTelemetry("stopped");
+        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisRaft("stopped"));
+        var leader = await TestTopologies.LeaderAsync(application, "stopped");
+
+        await application.ExecuteAsync(leader, KnownResourceCommands.StopCommand);
+
+        Assert.Equal(leader, (await telemetry.WaitForSpanAsync("planned failover")).GetTagItem("redis.failover.old_primary"));
+    }
+
+    [Fact]
     public async Task A_resize_is_one_trace_and_its_failover_links_to_it()
     {
         using var telemetry = new RecordedTelemetry("resized");

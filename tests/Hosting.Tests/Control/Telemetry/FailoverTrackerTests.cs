@@ -61,8 +61,59 @@ public sealed class FailoverTrackerTests
         Poll(Primary("a"), Replica("b", "a"));
         _tracker.RecordRequest(new(PromotionReason.Planned, At(1.2)) { End = At(1.5) }, replica: null);
 
-        Assert.NotNull(Build(Assert.Single(Poll(Primary("a"), Replica("b", "a"))).Failover)[0].Error);
+        var updates = Enumerable.Range(0, 5).SelectMany(_ => Poll(Primary("a"), Replica("b", "a"))).ToList();
+
+        Assert.NotNull(Build(Assert.Single(updates).Failover)[0].Error);
         Assert.Equal(false, Build(Assert.Single(Poll(Silent("a"), Primary("b"))).Failover)[0].Attributes["redis.failover.planned"]);
+    }
+
+    [Fact]
+    public void A_promotion_just_after_its_request_timed_out_is_the_same_failover()
+    {
+        Poll(Primary("a"), Replica("b", "a"));
+        _tracker.RecordRequest(new(PromotionReason.Planned, At(1.2)) { End = At(1.5) }, replica: null);
+        Assert.Empty(Poll(Primary("a"), Replica("b", "a")));
+
+        Assert.Equal("planned failover to b", Build(Poll(Replica("a", "b"), Primary("b"))[0].Failover)[0].Name);
+    }
+
+    [Fact]
+    public void A_request_for_any_shard_joins_the_failure_that_it_resolves()
+    {
+        Poll(Primary("a", 0, 49), Replica("b", "a"), Primary("c", 50, 99));
+        Poll(Silent("a"), Replica("b", "a"), Primary("c", 50, 99));
+        _tracker.RecordRequest(new(PromotionReason.Forced, At(2.2)) { End = At(2.5), Promoted = "b" }, replica: null);
+
+        var updates = Enumerable.Range(0, 5).SelectMany(_ => Poll(Silent("a"), Primary("b", 0, 49), Primary("c", 50, 99))).ToList();
+
+        Assert.Equal(PromotionReason.Forced, Assert.Single(updates).Failover.Request?.Reason);
+    }
+
+    [Fact]
+    public void A_primary_that_fails_while_its_slots_are_moving_is_replaced_by_its_replica()
+    {
+        Poll(Primary("a", 0, 49), Replica("b", "a"), Primary("c", 50, 99));
+        Assert.Empty(Poll(Silent("a"), Replica("b", "a"), Primary("c", 40, 99)));
+
+        Assert.Equal("b", Assert.Single(Poll(Silent("a"), Primary("b", 0, 39), Primary("c", 40, 99))).Failover.NewPrimary);
+    }
+
+    [Fact]
+    public void A_replaced_primary_does_not_take_over_when_its_successor_misses_a_poll()
+    {
+        FailAndPromote();
+
+        Assert.Empty(Poll(Primary("a"), Silent("b")));
+        Assert.Empty(Poll(Primary("a") with { IsPrimary = false }, Primary("b")));
+    }
+
+    [Fact]
+    public void Restarting_the_whole_topology_is_not_a_failover()
+    {
+        Poll(Primary("a"), Replica("b", "a"));
+        Poll(Silent("a") with { HasExited = true }, Silent("b") with { HasExited = true });
+
+        Assert.Empty(Poll(Replica("a", "b"), Primary("b")));
     }
 
     [Fact]
