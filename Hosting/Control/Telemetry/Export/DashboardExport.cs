@@ -32,7 +32,8 @@ internal sealed class DashboardExport : IAsyncDisposable
     /// <param name="configure">Configures the exporter for the specified signal.</param>
     public DashboardExport(string topology, string source, Action<OtlpExporterOptions, string> configure)
     {
-        var resource = ResourceBuilder.CreateEmpty().AddService(topology, serviceInstanceId: topology);
+        // With an instance ID, the dashboard would show the topology twice: once for this telemetry, and once as the peer of the apps.
+        var resource = ResourceBuilder.CreateEmpty().AddService(topology, autoGenerateServiceInstanceId: false);
         var traces = Sdk.CreateTracerProviderBuilder()
             .SetResourceBuilder(resource)
             .SetSampler(new AlwaysOnSampler())

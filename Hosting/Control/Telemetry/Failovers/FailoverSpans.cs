@@ -21,7 +21,9 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
     private static readonly TimeSpan LastPhaseLimit = TimeSpan.FromSeconds(10);
 
     // The messages of Redis, Valkey and RaftNode.
-    private static readonly string[] LinkLost = ["Connection with master lost", "Connection with primary lost", "The link to master "];
+    private static readonly string[] LinkLost =
+        ["Connection with master lost", "Connection with primary lost", "The link to master ", "Connection with node "];
+
     private static readonly string[] Promoted = ["Setting secondary replication ID", "MASTER MODE enabled", "this node's role is Leader"];
     private static readonly string[] FullSync = ["REPLICA sync: Finished with success"];
     private static readonly string[] Following =
@@ -86,9 +88,11 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
         attributes["redis.failover.new_primary"] = failover.NewPrimary;
         attributes["redis.failover.planned"] = IsPlanned;
         attributes["redis.failover.promoted_at"] = Promotion;
+        attributes["redis.failover.write_loss"] = isLossless ? "none" : "possible";
         attributes["redis.failover.lag_bytes"] = isLossless ? 0L : null;
         attributes["redis.failover.min_lag_bytes"] = isLossless ? null : failover.MinLag;
         var spans = BuildPhases(start);
+        spans[0] = source == PollingSource ? spans[0] with { Name = $"{spans[0].Name} (since the last poll)" } : spans[0];
         var title = IsPlanned ? $"planned failover to {failover.NewPrimary}"
             : Failure is null ? $"failover to {failover.NewPrimary}"
             : $"failover to {failover.NewPrimary}: {failover.OldPrimary} {Failure.Cause}";

@@ -14,7 +14,6 @@ internal sealed class SlowCommands
     private static readonly FrozenSet<string> Monitoring =
     [
         "auth", "client", "cluster", "config", "echo", "hello", "info", "ping", "psync", "replconf", "role", "sentinel", "slowlog",
-        "raft.info",
     ];
 
     private (string? RunId, long Id) _last;
@@ -36,8 +35,12 @@ internal sealed class SlowCommands
         [
             .. from entry in entries
                let name = entry[3].AsArray()[0].AsString().ToLowerInvariant()
-               where !Monitoring.Contains(name) && info.Keys.Any(field => field.Split('|')[0] == $"cmdstat_{name}")
+               where !IsMonitoring(name) && info.Keys.Any(field => field.Split('|')[0] == $"cmdstat_{name}")
                select (name.ToUpperInvariant(), TimeSpan.FromMicroseconds(entry[2].AsInt64())),
         ];
     }
+
+    /// <summary>Returns whether a command is internal. Of RaftNode's commands, only <c>RAFT.ONCE</c> carries a write.</summary>
+    private static bool IsMonitoring(string name) =>
+        Monitoring.Contains(name) || (name.StartsWith("raft.", StringComparison.Ordinal) && name != "raft.once");
 }

@@ -75,13 +75,14 @@ internal sealed class TopologyMetrics
     public void Record(RedisEndpoint node, IReadOnlyDictionary<string, string> info) =>
         _counters[node] = _counters.GetValueOrDefault(node, ServerCounters.None).Add(info, Counters.Select(counter => counter.Field));
 
-    /// <summary>Calculates the hit ratio of the lookups since the previous call. There is no ratio if there were no lookups.</summary>
+    /// <summary>Calculates the hit ratio of the lookups since the previous call.</summary>
+    /// <remarks>Without lookups, the ratio keeps its value, because the dashboard draws a gap as 0.</remarks>
     public void UpdateHitRatio()
     {
         var before = _lookups;
         _lookups = (ReadCounter(Hits).Sum(node => node.Value), ReadCounter(Misses).Sum(node => node.Value));
         var (hits, misses) = (_lookups.Hits - before.Hits, _lookups.Misses - before.Misses);
-        _hitRatio = hits + misses == 0 ? [] : [new((double)hits / (hits + misses))];
+        _hitRatio = hits + misses == 0 ? _hitRatio : [new((double)hits / (hits + misses))];
     }
 
     private IEnumerable<Measurement<long>> ReadCounter(string field) =>

@@ -24,6 +24,22 @@ public sealed class FailoverTraceTests
     public Task The_phases_are_also_found_in_the_log_of_Valkey() => AssertTracedAsync(
         "traced-valkey", RedisMode.Cluster, "detection,election delay,election:", CurrentServers.Find(CurrentServers.Valkey));
 
+    [ContainerFact]
+    [Trait("Needs", "Containers")]
+    public async Task The_phases_are_also_found_in_the_logs_of_containers()
+    {
+        using var telemetry = new RecordedTelemetry("contained");
+        await using var application =
+            await TestApplication.StartAsync(builder => builder.AddRedisSentinel("contained").WithTestImage(), RedisRuntime.Container);
+        var before = TimeProvider.System.GetUtcNow();
+
+        await application.ExecuteAsync("contained-1", CommandNames.Kill);
+
+        var killed = await telemetry.WaitForSpanAsync("failover to");
+        await AssertPromotionAsync(telemetry, killed, before);
+        await telemetry.WaitForSpanAsync("detection", killed);
+    }
+
     [Fact]
     public async Task Stopping_a_Raft_leader_is_a_planned_failover()
     {
@@ -77,6 +93,7 @@ public sealed class FailoverTraceTests
         await AssertPromotionAsync(telemetry, killed, before);
         Assert.EndsWith($"{primary} was killed", killed.DisplayName, StringComparison.Ordinal);
         Assert.Equal(primary, killed.GetTagItem("redis.failover.old_primary"));
+        Assert.Equal(mode == RedisMode.Raft ? "none" : "possible", killed.GetTagItem("redis.failover.write_loss"));
         await Task.WhenAll(phases.Split(',').Select(phase => telemetry.WaitForSpanAsync(phase, killed)));
 
         await application.ExecuteAsync(primary, KnownResourceCommands.StartCommand);

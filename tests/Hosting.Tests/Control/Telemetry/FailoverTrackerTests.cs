@@ -140,7 +140,8 @@ public sealed class FailoverTrackerTests
             "2030-01-01T12:00:02.4600000Z 1:X 01 Jan 2030 04:00:02.400 # +sdown master mymaster",
             $"2030-01-01T12:00:02.9900000Z {prefix} MASTER MODE enabled");
 
-        Assert.Equal(["failover to b: a stopped responding", "detection", "promotion of b"], spans.Select(span => span.Name));
+        Assert.Equal(
+            ["failover to b: a stopped responding", "detection (since the last poll)", "promotion of b"], spans.Select(span => span.Name));
         Assert.Equal(At(2.4), spans[1].End, TimeSpan.FromMilliseconds(1));
         Assert.Equal(At(2.7), spans[2].End, TimeSpan.FromMilliseconds(1));
     }
@@ -154,7 +155,7 @@ public sealed class FailoverTrackerTests
             "2030-01-01T12:00:09.0000000Z 1:M 01 Jan 2030 12:00:09.000 * MASTER MODE enabled");
 
         var promotion = Assert.Single(spans.Skip(1));
-        Assert.Equal("promotion of b (polled, up to 1100 ms late)", promotion.Name);
+        Assert.StartsWith("promotion of b (polled, up to 1100 ms late)", promotion.Name, StringComparison.Ordinal);
         Assert.Equal(At(3.1), promotion.End);
         Assert.Equal(At(2), promotion.Attributes["redis.time.earliest"]);
     }
