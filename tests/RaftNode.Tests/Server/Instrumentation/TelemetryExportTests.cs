@@ -20,7 +20,7 @@ public sealed class TelemetryExportTests
 
         await Eventually.Is(async () =>
         {
-            await RaftGroupServers.SendAsync(server, "ECHO", "hello");
+            await RaftGroupServers.SendAsync(server, "GET", "hello");
             return receiver.Spans.Count > 0;
         });
 
