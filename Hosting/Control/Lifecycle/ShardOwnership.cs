@@ -18,7 +18,7 @@ internal static class ShardOwnership
         var responded = entries.Where(IsMyself).Select(node => node.Id).ToHashSet(StringComparer.Ordinal);
 
         // On Redis 7.0, a node that missed a resize can keep an outdated slot map. Use each node's own list of its slots, and fall back
-        // to what its peers report only if it didn't respond.
+        // to its peers' reports only for a node that didn't respond.
         var claims = entries.Where(node => IsMyself(node) || !responded.Contains(node.Id));
         return views.Count(view => view.Exists(IsMyself) && view.Exists(IsHealthyOwner)) > shards / 2 && !claims.Any(IsSuccessor);
 

@@ -36,7 +36,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
     public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
 
-    /// <summary>Gets or sets the trace that gets a span for each step.</summary>
+    /// <summary>Gets or sets the trace in which each step is recorded as a span.</summary>
     public OperationTrace? Trace { get; set; }
 
     private IRedisNodeResource[] Leaving => [.. plan.Members.Where(node => _leaving.Contains(node.Name))];

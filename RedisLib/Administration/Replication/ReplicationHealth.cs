@@ -78,7 +78,7 @@ internal static class ReplicationHealth
     /// </summary>
     private static bool MayBePromoted(RoleReply role) => role is { Role: NodeRole.Master, Offset: > 0 };
 
-    /// <summary>Returns what to expect or do about a second master. It advises a manual repair only outside a failover.</summary>
+    /// <summary>Returns the advice for a second master. A manual repair is advised only if no failover is in progress.</summary>
     /// <remarks>The nodes aren't queried at the same instant, so during a failover the old master can still list the new one.</remarks>
     private static string GetAdvice(DataNodeReport second, RedisEndpoint? master, IReadOnlyList<DataNodeReport> reports)
     {

@@ -16,10 +16,10 @@ internal sealed class DashboardExport : IAsyncDisposable
     /// <summary>The interval between metric exports, which roughly matches the resolution of the dashboard's charts.</summary>
     public static readonly TimeSpan MetricsInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>The delay after which a span or a log is exported.</summary>
+    /// <summary>The interval between exports of spans and logs.</summary>
     private const int BatchDelayMilliseconds = 1000;
 
-    /// <summary>The time that the AppHost's shutdown waits for the last exports.</summary>
+    /// <summary>The maximum time to wait for pending exports on shutdown.</summary>
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TraceLinker _linker = new();
@@ -65,7 +65,7 @@ internal sealed class DashboardExport : IAsyncDisposable
         (_providers, _logger) = ([traces, metrics, logs, _linker], logs.CreateLogger(HostingLog.Category));
     }
 
-    /// <summary>Writes logs that link to a span, or to none if the context is the default value.</summary>
+    /// <summary>Writes logs that are linked to a span. Pass the default context to write them without a link.</summary>
     public void Log(ActivityContext span, Action<ILogger> write)
     {
         lock (_linker)
@@ -82,7 +82,7 @@ internal sealed class DashboardExport : IAsyncDisposable
         .WaitAsync(ShutdownTimeout)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Sets the trace of each log. The SDK uses <see cref="Activity.Current"/>, which can't be a finished span.</summary>
+    /// <summary>Sets the trace context of each log record, so that a log can link to a span that has already ended.</summary>
     private sealed class TraceLinker : BaseProcessor<LogRecord>
     {
         public ActivityContext Span { get; set; }

@@ -8,7 +8,7 @@ internal sealed class OtlpReceiver
     /// <summary>The resource name of the dashboard in the application model.</summary>
     public const string Dashboard = "aspire-dashboard";
 
-    /// <summary>The time that an export can take, including the wait for the dashboard to start.</summary>
+    /// <summary>The timeout for an export, including the wait for the dashboard to start.</summary>
     private static readonly TimeSpan ExportTimeout = TimeSpan.FromMinutes(1);
 
     private readonly IReadOnlyDictionary<string, string?> _variables;

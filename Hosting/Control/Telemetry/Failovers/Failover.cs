@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 
 namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
-/// <summary>Collects what is known about a failure of a primary, or a request to replace one, until its outcome is known.</summary>
+/// <summary>Holds the state of a possible failover, from the primary's failure or the promotion request to the outcome.</summary>
 internal sealed class Failover(TopologyTrace trace)
 {
     public TopologyTrace Trace => trace;
@@ -23,16 +23,16 @@ internal sealed class Failover(TopologyTrace trace)
     /// <summary>Gets or sets a value indicating whether the old primary was serving after the failure or the request.</summary>
     public bool HasRecovered { get; set; }
 
-    /// <summary>Gets or sets the time of the promotion or, if there was none, of the poll that found the old primary serving.</summary>
+    /// <summary>Gets or sets the time of the promotion, or of the old primary's recovery if no replica was promoted.</summary>
     public TimeRange Outcome { get; set; }
 
-    /// <summary>Gets the earliest time at which the failover can have begun.</summary>
+    /// <summary>Gets the earliest possible start time of the failover.</summary>
     public DateTimeOffset Earliest => new[] { Failure?.Time.Earliest, Request?.Start }.Min() ?? Outcome.Earliest;
 
-    /// <summary>Gets or sets the number of bytes that the promoted replica is known to have lacked, or null if that's unknown.</summary>
+    /// <summary>Gets or sets a lower bound on the promoted replica's lag in bytes, or null if the lag is unknown.</summary>
     public long? MinLag { get; set; }
 
-    /// <summary>Gets the nodes that have yet to follow the new primary.</summary>
+    /// <summary>Gets the nodes that don't replicate the new primary yet.</summary>
     public HashSet<string> Followers { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -76,7 +76,7 @@ internal sealed class PromotionRequest(PromotionReason reason, DateTimeOffset st
     /// <summary>Gets or sets the time at which the request completed or failed, or null if it's in progress.</summary>
     public DateTimeOffset? End { get; set; }
 
-    /// <summary>Gets or sets the name of the promoted replica, or null unless the request has succeeded.</summary>
+    /// <summary>Gets or sets the name of the promoted replica, or null if the request hasn't succeeded.</summary>
     public string? Promoted { get; set; }
 
     public bool IsLossless { get; set; }

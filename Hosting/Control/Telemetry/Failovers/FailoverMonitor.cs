@@ -28,7 +28,7 @@ internal sealed class FailoverMonitor(
     private volatile ImmutableList<Failover> _recent = [];
     private long _count;
 
-    /// <summary>Creates a logger whose events link to a failover or, if that's null, to whatever is in progress.</summary>
+    /// <summary>Creates a logger whose events link to a failover's trace, or to the current operation if the failover is null.</summary>
     /// <param name="failover">The failover, or null.</param>
     /// <param name="isRoutine">Whether to omit the messages from the AppHost's own log, because they can be frequent.</param>
     public delegate ILogger LoggerFactory(Failover? failover, bool isRoutine);
@@ -50,7 +50,7 @@ internal sealed class FailoverMonitor(
         }
     }
 
-    /// <summary>Gets text such as <c>within 1.4 s at 14:03:22, previously master cache-1</c>, or null if there was none.</summary>
+    /// <summary>Gets the text of the dashboard's last failover property, or null if there has been no failover.</summary>
     public string? LastDescription => _recent is [var last, ..]
         ? string.Create(
             CultureInfo.InvariantCulture,
@@ -111,7 +111,7 @@ internal sealed class FailoverMonitor(
 
             var updates = _tracker.Observe(sample);
 
-            // Start with the replicas, whose links identify the failover that a full resynchronization belongs to.
+            // Process the replicas first, because a primary's full resynchronization is linked to a failover through its replicas.
             foreach (var node in sample.Nodes.Where(node => node.Role != NodeRole.Unknown).OrderBy(node => node.Role == NodeRole.Master))
             {
                 var closed = updates.FirstOrDefault(one => one.Follower?.Node == node.Name || one.Failover.NewPrimary == node.Name);

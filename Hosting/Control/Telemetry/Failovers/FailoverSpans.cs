@@ -17,10 +17,10 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
     private const string AppHostSource = "apphost";
     private const string PollingSource = "polling";
 
-    /// <summary>The time after the promotion in which a phase that follows it must end.</summary>
+    /// <summary>The maximum time between the promotion and the end of a later phase.</summary>
     private static readonly TimeSpan LastPhaseLimit = TimeSpan.FromSeconds(10);
 
-    // The messages of Redis, Valkey and RaftNode.
+    // The log messages that Redis, Valkey and RaftNode write for each event.
     private static readonly string[] LinkLost =
         ["Connection with master lost", "Connection with primary lost", "The link to master ", "Connection with node "];
 
@@ -39,12 +39,12 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
     /// <summary>Gets the time at which the new primary logged its promotion, or null if it didn't in the expected range.</summary>
     private DateTimeOffset? LoggedPromotion { get; } = failover.NewPrimary is { } node ? log.Find(node, failover.Outcome, Promoted) : null;
 
-    /// <summary>Gets the log, unless it lacks the promotion. The log is then incomplete, or the servers' clock is wrong.</summary>
+    /// <summary>Gets the log, or an empty log if the promotion wasn't found, which indicates missing lines or a wrong clock.</summary>
     private ServerLog TrustedLog => LoggedPromotion is null ? ServerLog.Empty : log;
 
     private DateTimeOffset Promotion => LoggedPromotion ?? failover.Outcome.Latest;
 
-    /// <summary>Gets the failure that led to the failover. A missed poll or an exit during a successful handover isn't one.</summary>
+    /// <summary>Gets the failure that caused the failover. Missed polls and exits during a successful handover are ignored.</summary>
     private PrimaryFailure? Failure => failover is { Request: { } request, Failure: { IsInjected: false } seen }
         && seen.Time.Latest > request.Start && (request.IsLossless || !seen.IsConfirmed) ? null : failover.Failure;
 

@@ -7,17 +7,17 @@ namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 /// <summary>Reads the nodes' console logs after a failover, and records its spans. The logs aren't followed at any other time.</summary>
 internal sealed class FailoverTracer(TopologyPlan plan, AppHostServices services)
 {
-    /// <summary>The maximum number of updates that can wait. Further ones are dropped.</summary>
+    /// <summary>The maximum number of queued updates. Additional updates are dropped.</summary>
     private const int MaxUpdates = 256;
 
-    /// <summary>The number of times that incomplete logs are read. A phase can still be running, and a log can lag behind.</summary>
+    /// <summary>The maximum number of attempts to read the logs. Retries are needed if a phase hasn't ended or a log is delayed.</summary>
     private const int MaxReads = 4;
 
     private static readonly TimeSpan ReadDelay = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The time after a promotion in which a node that follows gets a span. A later one would dwarf the other spans.</summary>
+    /// <summary>The maximum time from a promotion to a follower's span. A longer trace would make the other spans unreadable.</summary>
     private static readonly TimeSpan FollowerLimit = TimeSpan.FromMinutes(1);
 
     private readonly Channel<FailoverUpdate> _updates =

@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 /// <param name="startTrace">Starts the trace of a possible failover.</param>
 internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
 {
-    /// <summary>The time after a recovery or a failed request in which the servers can still complete the failover.</summary>
+    /// <summary>The time to wait for a late promotion after the primary has recovered or a request has failed.</summary>
     private static readonly TimeSpan LatePromotionLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>The last poll in which each shard's primary was serving, keyed by node name.</summary>
@@ -27,7 +27,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
     /// <summary>Returns the failover that affects a node, or null.</summary>
     public Failover? Find(string node) => _settling.Find(failover => failover.Followers.Contains(node)) ?? Current;
 
-    /// <summary>Forgets the primaries, so that the next one isn't the result of a failover.</summary>
+    /// <summary>Clears the known primaries, so that the next observed primary isn't reported as a failover.</summary>
     public void Reset()
     {
         _primaries.Clear();
@@ -53,7 +53,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         Open(primary).Request = request;
     }
 
-    /// <summary>Records a poll, and returns what it has revealed. Polls must be in chronological order.</summary>
+    /// <summary>Records a poll, and returns the resulting updates. Polls must be in chronological order.</summary>
     public IReadOnlyList<FailoverUpdate> Observe(TopologySample sample)
     {
         foreach (var node in sample.Nodes)
@@ -127,7 +127,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         var failover = Open(primary.Name);
         failover.WasSilent = true;
 
-        // A replica that claims the role shows that the servers agree on the failure.
+        // If a replica reports that it's now a primary, the servers have agreed that the old primary failed.
         var isConfirmed = primary.HasExited || sample.Nodes.Any(node =>
             node is { Role: NodeRole.Master, IsPrimary: false } && _nodes[node.Name] is { IsReplaced: false } history
             && history.Follows == primary.Name);
@@ -172,7 +172,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
         failover.Outcome = _nodes[successor.Name].Promotion ?? time;
         _nodes[successor.Name] = _nodes[successor.Name] with { IsReplaced = false };
 
-        // The promoted replica keeps the ID of the old replication stream, and the first offset that it didn't get from that stream.
+        // After a promotion, master_replid2 is the old primary's replication ID, and second_repl_offset is the first byte not received.
         var source = new[] { primaryNow, primary }.FirstOrDefault(node => node?.Info.GetValueOrDefault("master_replid") is { } id
             && id == successor.Info.GetValueOrDefault("master_replid2"));
         failover.MinLag = source is null
@@ -198,7 +198,7 @@ internal sealed class FailoverTracker(Func<TopologyTrace> startTrace)
             }
             else if (failover is { Request.Promoted: null, Failure: not null })
             {
-                // A request that has failed doesn't explain a later promotion.
+                // Discard the failed request, so that it isn't reported as the cause of a later promotion.
                 failover.Request = null;
             }
         }

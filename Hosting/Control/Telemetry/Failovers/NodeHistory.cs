@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 
 namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
-/// <summary>Records between which polls a node last changed its role or its primary.</summary>
+/// <summary>Tracks when a node last changed its role or its primary. Each time is a range between two polls.</summary>
 internal sealed record NodeHistory
 {
     /// <summary>Gets the name of the last node that this node was seen to replicate.</summary>
@@ -22,7 +22,7 @@ internal sealed record NodeHistory
 
     private (string? HealthyLink, DateTimeOffset? Time) LastPoll { get; init; }
 
-    /// <summary>Returns the history after a replica has replaced the node. A node that already follows it needs no change.</summary>
+    /// <summary>Marks the node as a replaced primary, unless the last poll already found it to be a replica.</summary>
     public NodeHistory Replace() =>
         LastSeenAsReplica == LastPoll.Time ? this : this with { IsReplaced = true, Promotion = null, LastSeenAsReplica = null };
 

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Control.Telemetry.Failovers;
 /// <summary>Finds the times of events in the console logs of a topology's nodes. The text of a line is never exported.</summary>
 internal sealed partial class ServerLog(IEnumerable<ServerLog.Entry> entries)
 {
-    /// <summary>The time by which an event can be outside the range that polling found, because the clocks differ slightly.</summary>
+    /// <summary>The allowed clock difference between the servers and the AppHost.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(100);
 
     private readonly Entry[] _entries = [.. entries.OrderBy(entry => entry.Time)];
@@ -21,8 +21,8 @@ internal sealed partial class ServerLog(IEnumerable<ServerLog.Entry> entries)
         matchTimeoutMilliseconds: 1000)]
     private static partial Regex Times { get; }
 
-    /// <summary>Parses a line of a node's console log. Returns null if the server didn't write it.</summary>
-    /// <remarks>A server logs its local time without a time zone, so only the seconds are its own. The rest comes from Aspire.</remarks>
+    /// <summary>Parses a line of a node's console log. Returns null if the line has no server timestamp.</summary>
+    /// <remarks>Server timestamps have no time zone, so only their seconds are used. The rest is from Aspire's timestamp.</remarks>
     public static Entry? Parse(string node, string line)
     {
         if (Times.Match(line) is not { Success: true } match

@@ -15,7 +15,7 @@ internal sealed record TopologySample(TimeRange Time, IReadOnlyList<NodeSample> 
 /// <param name="Role">The role that the node reports, or <see cref="NodeRole.Unknown"/> if it didn't respond.</param>
 internal sealed record NodeSample(string Name, NodeRole Role)
 {
-    /// <summary>Gets a value indicating whether the topology recognizes the node as a primary, which is more than its own claim.</summary>
+    /// <summary>Gets a value indicating whether the topology recognizes the node as a primary. A second primary isn't recognized.</summary>
     public bool IsPrimary { get; init; }
 
     /// <summary>Gets the name of the node that this node replicates, or null.</summary>

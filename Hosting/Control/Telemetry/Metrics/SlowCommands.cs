@@ -30,7 +30,7 @@ internal sealed class SlowCommands
         var entries = reply.AsArray().Select(entry => entry.AsArray()).Where(entry => entry[0].AsInt64() > known).Reverse().ToList();
         _last = (runId, entries is [.., var newest] ? newest[0].AsInt64() : known);
 
-        // Report only a name that the statistics also have. The name of a renamed command is a secret.
+        // Report only commands that appear in the command statistics, so that the secret name of a renamed command isn't logged.
         return
         [
             .. from entry in entries

@@ -1,4 +1,4 @@
 namespace RedisTopologies.Hosting.Control.Telemetry.Tracing;
 
-/// <summary>Holds the earliest and the latest time at which an event can have occurred.</summary>
+/// <summary>Holds the earliest and latest possible times of an event.</summary>
 internal readonly record struct TimeRange(DateTimeOffset Earliest, DateTimeOffset Latest);

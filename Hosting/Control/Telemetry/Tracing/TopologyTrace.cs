@@ -16,13 +16,13 @@ internal sealed class TopologyTrace
     public TopologyTrace(ActivitySource source, ActivityContext related = default) => _root = WithoutCurrentSpan(
         () => source.StartActivity(ActivityKind.Internal, links: related == default ? null : [new(related)], name: "topology"));
 
-    /// <summary>Gets the context of the root span, or the default value if nothing listens to the activity source.</summary>
+    /// <summary>Gets the context of the root span, or the default value if the activity source has no listeners.</summary>
     public ActivityContext Context => _root?.Context ?? default;
 
-    /// <summary>Gets the trace ID, or null if nothing listens to the activity source.</summary>
+    /// <summary>Gets the trace ID, or null if the activity source has no listeners.</summary>
     public string? Id => _root?.TraceId.ToString();
 
-    /// <summary>Records a child of the root span, before or after the root span is recorded.</summary>
+    /// <summary>Records a child span. This method can also be called after the root span has ended.</summary>
     public void AddChild(TraceSpan span) =>
         WithoutCurrentSpan(() => Stop(_root?.Source.StartActivity(span.Name, ActivityKind.Internal, Context), span));
 

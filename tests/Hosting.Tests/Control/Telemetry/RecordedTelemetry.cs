@@ -39,7 +39,7 @@ internal sealed class RecordedTelemetry : IDisposable
 
     public IEnumerable<Activity> Roots => _spans.Where(span => span.ParentSpanId == default);
 
-    /// <summary>Waits for a span whose name starts with a prefix. It's a root span unless a parent is specified.</summary>
+    /// <summary>Waits for a child span whose name starts with a prefix, or for a root span if no parent is specified.</summary>
     public async Task<Activity> WaitForSpanAsync(string prefix, Activity? parent = null)
     {
         Activity? Find() => _spans.FirstOrDefault(span =>
