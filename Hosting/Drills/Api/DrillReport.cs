@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Reports;
 
 namespace RedisTopologies;
@@ -64,7 +65,10 @@ public sealed record DrillReport
     /// <summary>Gets the causes that the <see cref="Results"/> refer to.</summary>
     public IReadOnlyList<DrillCause> Causes { get; internal init; } = [];
 
-    /// <summary>Gets advice on reducing an impact on users that isn't a finding.</summary>
+    /// <summary>
+    /// Gets what each affected request waited for, and how to reduce an impact that isn't a finding. An item can end with a blank line and
+    /// the code to paste.
+    /// </summary>
     public IReadOnlyList<string> Recommendations { get; internal init; } = [];
 
     /// <summary>Gets the observations that don't affect the verdict, such as keys that were lost.</summary>
@@ -77,6 +81,11 @@ public sealed record DrillReport
     public string? Path { get; internal init; }
 
     internal bool HasBudget { get; init; }
+
+    internal ImpactAdvice Advice { get; init; } = ImpactAdvice.None;
+
+    /// <summary>Gets the warnings about the apps' behavior in the trials, as opposed to those about the limits of the drill.</summary>
+    internal IReadOnlyList<string> Harms { get; init; } = [];
 
     /// <summary>Throws unless the drill passed.</summary>
     /// <exception cref="FaultCheckException">The drill has a finding or is inconclusive. The message is the report as text.</exception>

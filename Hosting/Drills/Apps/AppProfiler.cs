@@ -12,6 +12,13 @@ internal static class AppProfiler
     /// <summary>The maximum size of a <c>package.json</c> file, more than ten times that of the clients.</summary>
     private const int MaxManifestBytes = 64 * 1024;
 
+    private static readonly (string Name, AppFeatures Feature)[] Packages =
+    [
+        (ResilienceFix.Package, AppFeatures.ResiliencePackage),
+        ("ZiggyCreatures.FusionCache", AppFeatures.FusionCache),
+        ("Microsoft.AspNetCore.SignalR.StackExchangeRedis", AppFeatures.SignalR),
+    ];
+
     private static readonly (string Package, string Client)[] NodeClients = [("ioredis", "ioredis"), ("redis", "node-redis")];
 
     /// <summary>Returns the profile of an app. Files that can't be read are ignored.</summary>
@@ -21,8 +28,8 @@ internal static class AppProfiler
     {
         if (reported.Select(KnownClient.Find).FirstOrDefault(client => client is not null) is { } known)
         {
-            var hasPackage = resource is not null && ProjectPackages.Find(resource, ResilienceFix.Package) is not null;
-            return new(known.Language, reported) { Features = hasPackage ? AppFeatures.Resilience : AppFeatures.None };
+            var features = Packages.Where(one => resource is not null && ProjectPackages.Has(resource, one.Name));
+            return new(known.Language, reported) { Features = features.Aggregate(AppFeatures.None, (all, one) => all | one.Feature) };
         }
 
         var executable = resource?.Annotations.OfType<ExecutableAnnotation>().LastOrDefault();

@@ -20,6 +20,8 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     /// <summary>The maximum number of distinct errors that are taken from the log between two samples.</summary>
     private const int MaxLoggedErrors = 8;
 
+    private const int MaxSettings = 200;
+
     /// <summary>The number of characters at the start of a log line that are searched.</summary>
     private const int MaxLineLength = 500;
 
@@ -31,6 +33,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
     private readonly ConcurrentDictionary<(string Id, DateTime? Created, DateTime? Started), bool> _stopped = [];
     private readonly HashSet<(string Id, DateTime? Created, DateTime? Started)> _recordedExits = [];
     private readonly ConcurrentQueue<double> _starts = [];
+    private readonly ConcurrentDictionary<KeyValuePair<string, string>, bool> _settings = [];
     private IReadOnlyList<ClientLibrary>? _profiledClients;
     private volatile bool _isStopping;
     private double _probesHealthUntil;
@@ -108,6 +111,10 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex ErrorName { get; }
 
+    /// <summary>Matches a line that the startup hook has written.</summary>
+    [GeneratedRegex("""Redis drill: (?<name>\w+) is "(?<value>.*)"\.""", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex Setting { get; }
+
     /// <summary>Determines whether this app may call another one.</summary>
     public bool DependsOn(DrilledApp other) => other != this && References.Contains(other.Name);
 
@@ -138,7 +145,13 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     public void OnLogged(string line)
     {
+        // Until the drill has stopped the app, the log is that of earlier runs, whose settings may have changed.
         var text = line.AsSpan(0, Math.Min(line.Length, MaxLineLength));
+        if (!_stopped.IsEmpty && _settings.Count < MaxSettings && Setting.IsMatch(text) && Setting.Match(line).Groups is var groups)
+        {
+            _settings[new(groups["name"].Value, groups["value"].Value)] = true;
+        }
+
         foreach (var match in ErrorName.EnumerateMatches(text))
         {
             if (_loggedErrors.Count < MaxLoggedErrors)
@@ -164,7 +177,14 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
             Timeline.Profile = AppProfiler.Describe(resource, _profiledClients = Traffic.Clients);
         }
 
-        Timeline.Profile = Timeline.Profile with { Features = Timeline.Profile.Features | Traffic.Features };
+        var profile = Timeline.Profile with { Settings = [.. _settings.Keys] };
+        var reported = profile.GetSetting("DeferInvalidations").Any() ? AppFeatures.Resilience : AppFeatures.None;
+        Timeline.Profile = profile with { Features = profile.Features | Traffic.Features | reported };
+        lock (Traffic.Gate)
+        {
+            Timeline.Keys = Traffic.Entries.Describe(profile.GetSetting("InstanceName"));
+        }
+
         return new(now)
         {
             LoggedErrors = [.. _loggedErrors.Keys.Where(error => _loggedErrors.TryRemove(error, out _))],

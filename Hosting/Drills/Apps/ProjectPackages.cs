@@ -8,12 +8,16 @@ internal static class ProjectPackages
     /// <summary>The maximum size of a file that lists dependencies. A large project's assets file has a few megabytes.</summary>
     private const int MaxFileBytes = 32 * 1024 * 1024;
 
-    /// <summary>Returns the first of the packages that a project depends on, even indirectly, or null if there is none.</summary>
-    public static string? Find(IResource resource, params string[] packages) =>
+    /// <summary>Determines whether a project depends on a package, even indirectly.</summary>
+    public static bool Has(IResource resource, string package) =>
         FindProject(resource) is { } project && GetDependencyFiles(project).Select(Read).FirstOrDefault(one => one is not null) is { } text
-            ? Array.Find(packages, package => text.Contains($"\"{package}/", StringComparison.OrdinalIgnoreCase)
-                || text.Contains($"Include=\"{package}", StringComparison.OrdinalIgnoreCase))
-            : null;
+        && (text.Contains($"\"{package}/", StringComparison.OrdinalIgnoreCase)
+            || text.Contains($"Include=\"{package}", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Returns the name of a project's cache with a memory tier, or null. FusionCache can stand in for HybridCache.</summary>
+    public static string? FindLocalCache(IResource resource) => Has(resource, "ZiggyCreatures.FusionCache") ? "FusionCache"
+        : Has(resource, "Microsoft.Extensions.Caching.Hybrid") ? "HybridCache"
+        : null;
 
     public static string? FindProject(IResource resource) =>
         resource.IsContainer() ? null : resource.Annotations.OfType<IProjectMetadata>().LastOrDefault()?.ProjectPath;

@@ -19,14 +19,18 @@ internal enum AppLanguage
 internal enum AppFeatures
 {
     None = 0,
-    OutputCache = 1,
 
-    /// <summary><c>IDistributedCache</c>, either directly or through a library such as HybridCache.</summary>
+    /// <summary>Values that appear only in saved timelines. They have no effect.</summary>
+    OutputCache = 1,
     DistributedCache = 2,
 
-    /// <summary>The resilience package.</summary>
+    /// <summary>The resilience package is active.</summary>
     Resilience = 4,
     FusionCache = 8,
+
+    /// <summary>The project references the resilience package, but might not call it.</summary>
+    ResiliencePackage = 16,
+    SignalR = 32,
 }
 
 /// <summary>Describes an app's language and Redis clients, which determine the advice for its findings.</summary>
@@ -35,4 +39,9 @@ internal sealed record AppProfile(AppLanguage Language, IReadOnlyList<ClientLibr
     public static AppProfile Unknown { get; } = new(AppLanguage.Unknown, []);
 
     public AppFeatures Features { get; init; }
+
+    /// <summary>Gets the cache settings that the startup hook has reported. A list has one entry for each of its values.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Settings { get; init; } = [];
+
+    public IEnumerable<string> GetSetting(string name) => Settings.Where(setting => setting.Key == name).Select(setting => setting.Value);
 }

@@ -23,5 +23,6 @@ internal static class CheckList
         AbandonedJobCheck.Run,
         InvalidationCheck.Run,
         LostKeyCheck.Run,
+        SessionCheck.Run,
     ];
 }

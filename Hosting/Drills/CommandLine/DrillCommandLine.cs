@@ -22,6 +22,8 @@ internal sealed class DrillCommandLine
 
     public string? ReportDirectory => _values.GetValueOrDefault(OptionNames.ReportDirectory);
 
+    public bool HasFullReport { get; private set; }
+
     public TimeSpan StartTimeout { get; private set; } = StartTime.Default;
 
     public DrillArguments Arguments => DrillArguments.Read(_values.GetValueOrDefault);
@@ -45,6 +47,8 @@ internal sealed class DrillCommandLine
         }
 
         line.Arguments.ApplyTo(new());
+        var isFull = line._values.GetValueOrDefault(OptionNames.FullReport);
+        DrillArguments.Apply(OptionNames.FullReport, isFull, "true or false", text => line.HasFullReport = bool.Parse(text));
         var timeout = line._values.GetValueOrDefault(OptionNames.StartTimeout);
         DrillArguments.Apply(OptionNames.StartTimeout, timeout, "a time from 1s to 60m, such as 10m", text => line.StartTimeout =
             DrillArguments.ParseTime(text) is { TotalSeconds: >= 1 } time && time <= StartTime.Max ? time : throw new FormatException());

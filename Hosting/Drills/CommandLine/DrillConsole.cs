@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Drills.Reports;
@@ -17,7 +16,6 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
 
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
-    private readonly StringBuilder _announced = new();
 
     public static DrillConsole Open(IConfiguration configuration)
     {
@@ -31,11 +29,7 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
     {
         var elapsed = time.GetElapsedTime(_start);
         var prefix = string.Create(CultureInfo.InvariantCulture, $"{(int)elapsed.TotalMinutes,2}:{elapsed.Seconds:00}  ");
-        lock (_gate)
-        {
-            _announced.AppendLine(message);
-            Write(prefix + message.TrimEnd().ReplaceLineEndings($"\n{new string(' ', prefix.Length)}"));
-        }
+        Write(prefix + message.TrimEnd().ReplaceLineEndings($"\n{new string(' ', prefix.Length)}"));
     }
 
     public void Write(string text) => Write(output, text);
@@ -48,25 +42,10 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
         Write(errors, $"Error: {(cause is DistributedApplicationException ? cause.Message : details)}");
     }
 
-    /// <summary>Prints a report. The summary is last, where the user looks first.</summary>
-    public void WriteReport(DrillReport report)
-    {
-        lock (_gate)
-        {
-            // If no scenario has run, the announcements are still on the screen.
-            var visible = ReportGrid.HasResults(report) ? string.Empty : _announced.ToString();
-            string[] GetNew(IEnumerable<string> lines) => [.. lines.Where(line => !visible.Contains(line, StringComparison.Ordinal))];
-            var unseen = report with { Coverage = GetNew(report.Coverage), Warnings = GetNew(report.Warnings), Path = null };
-            string[] parts =
-            [
-                ReportGrid.Write(report, width),
-                ReportText.WriteDetails(unseen),
-                report.Path is null ? string.Empty : string.Join("\n  ", ReportFiles.GetPaths(report.Path).Prepend("Reports:")),
-                report.Summary,
-            ];
-            Write($"\n{string.Join("\n\n", parts.Where(part => part.Length > 0))}");
-        }
-    }
+    /// <summary>Prints a report, either in short or in full. The summary is last, where the user looks first.</summary>
+    public void WriteReport(DrillReport report, bool isFull) => Write(isFull
+        ? string.Join('\n', ["", .. ReportGrid.Write(report, width), "", ReportText.WriteDetails(report), "", report.Summary])
+        : new ReportScreen(report, width).Write());
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

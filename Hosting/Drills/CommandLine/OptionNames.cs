@@ -4,6 +4,7 @@ namespace RedisTopologies.Hosting.Drills.CommandLine;
 internal static class OptionNames
 {
     public const string Drill = "drill";
+    public const string FullReport = "full-report";
     public const string ReportDirectory = "report-directory";
     public const string StartTimeout = "start-timeout";
 
@@ -13,6 +14,7 @@ internal static class OptionNames
     private static readonly DrillInput[] All =
     [
         .. DrillArguments.Inputs,
+        new(FullReport, "Full report", "Prints the whole report instead of a summary that fits on one screen."),
         new(ReportDirectory, "Report directory", "The directory for the HTML, JSON, JUnit, and Markdown reports.", "TestResults"),
         new(StartTimeout, "Start timeout", "How long the application may take to start.", "5m"),
     ];

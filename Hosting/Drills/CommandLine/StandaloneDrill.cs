@@ -13,7 +13,7 @@ internal sealed class StandaloneDrill(DrillSetup setup, DrillConsole console)
             console.Announce($"Starting the application to drill {setup.Slot.Topology.Name}. Press Ctrl+C to cancel.");
             await _startup.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
             var report = await DrillAsync(cancellationToken).ConfigureAwait(false);
-            console.WriteReport(report);
+            console.WriteReport(report, setup.Line.HasFullReport);
             return report.Outcome switch
             {
                 DrillOutcome.Passed => DrillExitCode.Passed,

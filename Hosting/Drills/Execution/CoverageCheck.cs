@@ -1,5 +1,5 @@
 using System.Globalization;
-using RedisTopologies.Hosting.Drills.Caches;
+using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Discovery;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Requests;
@@ -47,6 +47,13 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             app.Timeline.Costs.Clear();
             app.Timeline.Costs.AddRange(
                 survey.Measurements.Where(one => one.Reach.App == app.Name).Select(one => one.Cost).OfType<DrillRequestCost>());
+            app.Timeline.Commands =
+            [
+                .. from reach in survey.Measurements.Select(one => one.Reach)
+                   where reach.App == app.Name
+                   from command in reach.Signals
+                   select new RequestCommand(reach.Label, command.App, command.Signal),
+            ];
             var visits = survey.Crawlers.GetValueOrDefault(app)?.Visits ?? [];
             app.Timeline.HasOnlyErrors = visits.Exists(visit => visit.Status is ['5', ..]) && !visits.Exists(visit => visit.IsSuccess);
             if (survey.Added.Exists(one => one.App == app))
@@ -87,7 +94,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
                 ? Save(RequestFile.Write(session.Topology.Name, survey.Discovered, suggestions))
                 : null,
             LocalCaches = session.Apps.Where(app => app.UsesRedis)
-                .ToDictionary(app => app.Name, app => LocalCacheSwitch.FindLibrary(app.Resource!)),
+                .ToDictionary(app => app.Name, app => ProjectPackages.FindLocalCache(app.Resource!)),
             IsCopy = session.Servers.IsCopy,
             Notes =
             [

@@ -69,9 +69,7 @@ internal sealed class DrillSession(
             await Control.StopAsync(cancellationToken).ConfigureAwait(false);
             await (Servers.IsCopy ? Servers.CopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
             await topology.Controller.FaultRelay!.ObserveClientsAsync(_clients, cancellationToken).ConfigureAwait(false);
-            using var localCaches = options.DisableLocalCache
-                ? LocalCacheSwitch.Disable(apps.Where(app => app.UsesRedis).Select(app => app.Resource!))
-                : null;
+            using var hooks = StartupHooks.Add(apps.Where(app => app.UsesRedis).Select(app => app.Resource!), options.DisableLocalCache);
             _sending = sending.Token;
             Start([.. Apps.SelectMany(app => app.Requests.Append(app.Health)).OfType<RequestLoop>()]);
             if (options.DeleteKeys.Count > 0)

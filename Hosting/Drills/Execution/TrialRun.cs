@@ -75,6 +75,7 @@ internal sealed class TrialRun(DrillSession session, Judge judge, DrillOptions o
         {
             foreach (var app in session.Apps)
             {
+                app.Traffic.Entries.HasFault = true;
                 app.Requests.ForEach(request => request.AllowRetries(isActive ? scenario.Retries : 0));
                 app.ProbeHealthUntil(isActive ? double.MaxValue : session.Clock.Now + HealthTime);
             }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Judging;
@@ -21,12 +22,6 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             && Apps.All(app => Obstacles.FindGap(judge, app, ScenarioTraits.AffectsOnlyWrites, options) is not null)
             ? "its scenarios affect only writes, and no app writes regularly"
         : null;
-
-    /// <summary>Matches the keys of sessions, locks, and the like, and the tags of HybridCache and FusionCache.</summary>
-    [GeneratedRegex(
-        @"sess|\block|token|ticket|auth\b|authentic|limit|cart|basket|DataProtection|__MSFT_HCT|__fc:",
-        RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
-    private static partial Regex NotCached { get; }
 
     /// <summary>Matches the parts of a pattern that a shell would change, or that would separate the items of a list.</summary>
     [GeneratedRegex(@"(^[/-]|[^\w:/.#-])+", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
@@ -66,6 +61,9 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         return gaps.Concat(GetSteps(isShort).Select((step, index) =>
             $"{(Obstacle is null ? "To cover more" : index == 0 ? "Next step" : "Also")}: {step}"));
     }
+
+    /// <summary>Returns the step in a sentence that <see cref="Describe"/> has returned, or null if it describes something else.</summary>
+    public static string? FindStep(string sentence) => sentence.Split(": ", 2) is ["To cover more" or "Next step", var step] ? step : null;
 
     private string? DescribeGap(AppTimeline app)
     {
@@ -168,10 +166,11 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             .Concat(hasLocalCache && (!facts.HasDiscovered || facts.Has(ReachKind.None)) ? app.Signals : []);
         return
             from read in used
-            where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !NotCached.IsMatch(read.Pattern!)
+            where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !CachePrefixes.IsStateName(read.Pattern)
+            where !read.Pattern!.Contains(KeyUse.TagMarker) && !read.Pattern.Contains("__fc:")
             let kinds = app.Signals.Where(signal => signal.Pattern == read.Pattern).Select(signal => signal.Kind)
             where !kinds.Contains(SignalKind.Result) && (kinds.Contains(SignalKind.Write) || !kinds.Contains(SignalKind.Miss))
             where !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsStored && signal.Pattern == read.Pattern)
-            select read.Pattern!;
+            select read.Pattern == Signal.OutputCache ? "*__MSOCV_*" : read.Pattern;
     }
 }

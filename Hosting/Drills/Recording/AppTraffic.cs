@@ -36,6 +36,8 @@ internal sealed partial class AppTraffic
 
     public KeyPatterns Patterns { get; } = new();
 
+    public CacheEntries Entries { get; } = new();
+
     public IReadOnlyList<ClientLibrary> Clients => _clients;
 
     /// <summary>Gets or sets the libraries that the app's commands have revealed. A reader needn't hold the lock.</summary>

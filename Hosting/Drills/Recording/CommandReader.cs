@@ -24,6 +24,9 @@ internal readonly record struct SentCommand(string Name, Activity? Activity, int
 
     /// <summary>Gets the database that the connection used before this command. A <c>SELECT</c> that fails leaves it selected.</summary>
     public int Database { get; init; }
+
+    /// <summary>Gets the <c>IDistributedCache</c> entry that the command reads, or null if there is none.</summary>
+    public CacheEntries.Entry? Entry { get; init; }
 }
 
 /// <summary>Classifies the requests on one connection by their command and their first key.</summary>
@@ -53,24 +56,17 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
         Span<char> upper = stackalloc char[MaxNameLength];
         Ascii.ToUpper(word, upper, out var length);
         var (count, database) = (arguments.Remaining, Database);
-        return shapes.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(upper[..length], out var name, out var shape)
-            ? new(name, Classify(name, shape, arguments), count) { IsPoll = ReadPoll(name, arguments), Database = database }
-            : new(string.Empty, Activity: null, count);
+        if (!shapes.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(upper[..length], out var name, out var shape))
+        {
+            return new(string.Empty, Activity: null, count);
+        }
+
+        var activity = Classify(name, shape, arguments);
+        var entry = activity?.Signal.Pattern is { } pattern ? traffic.Entries.OnRequest(name, pattern, arguments) : null;
+        return new(name, activity, count) { IsPoll = ReadPoll(name, arguments), Database = database, Entry = entry };
     }
 
     private static bool IsResilienceProbe(ReadOnlySpan<byte> key) => key.EndsWith("redis-resilience-probe"u8);
-
-    /// <summary>Recognizes a .NET library by its reads. Session state, whose keys are GUIDs, doesn't count as a cache.</summary>
-    private static AppFeatures GetFeature(string name, RespStrings arguments)
-    {
-        var key = name is "GET" or "HMGET" ? arguments.Next() : [];
-        return IsResilienceProbe(key) ? AppFeatures.Resilience
-            : key.IndexOf("__MSOCV_"u8) >= 0 ? AppFeatures.OutputCache
-            : key.IndexOf("__fc:"u8) >= 0 ? AppFeatures.FusionCache
-            : name == "HMGET" && arguments.Next().SequenceEqual("absexp"u8) && !Utf8Parser.TryParse(key, out Guid _, out _)
-                ? AppFeatures.DistributedCache
-            : AppFeatures.None;
-    }
 
     /// <summary>Advances past a keyword. Returns false if the arguments don't contain it.</summary>
     private static bool TrySkipTo(ReadOnlySpan<byte> keyword, ref RespStrings arguments)
@@ -92,7 +88,6 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
     private Activity? Classify(string name, CommandShape shape, RespStrings arguments)
     {
         var kind = shape.Access == CommandAccess.Read ? SignalKind.Read : SignalKind.Write;
-        traffic.Features |= GetFeature(name, arguments);
         switch (name)
         {
             case "PING":
@@ -164,6 +159,8 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
 
     private Activity? Get(SignalKind kind, string command, ReadOnlySpan<byte> key, int? database = null)
     {
+        traffic.Features |= key.IndexOf("__fc:"u8) >= 0 ? AppFeatures.FusionCache : AppFeatures.None;
+        traffic.Features |= IsResilienceProbe(key) ? AppFeatures.Resilience : AppFeatures.None;
         if (IsHousekeeping(key))
         {
             return null;

@@ -189,6 +189,7 @@ internal sealed class ConnectionTap
         }
 
         _isWaitTrusted |= request.CanBlock;
+        request.Entry?.WasMissing = IsEmpty(reply);
         _traffic.Count(activity, _process, signal.IsDeletion ? request.Arguments : 1);
         if (request.IsPoll ? !IsEmpty(reply) : signal.Kind == SignalKind.Read && IsEmpty(reply))
         {

@@ -35,12 +35,20 @@ internal sealed class KeyPatterns
     private readonly Node _root = new(string.Empty);
     private int _nodes;
 
+    /// <summary>Gets a value indicating whether a segment such as <c>v2</c> is kept, unless it ends the key.</summary>
+    public bool KeepsVersions { get; init; }
+
     /// <summary>Returns the pattern of a key. No memory is allocated for a pattern that has been returned before.</summary>
     /// <param name="key">The key.</param>
     /// <param name="hidesFirstWords">Whether to also hide the words that appeared in a position before it became <c>*</c>.</param>
     public string Get(ReadOnlySpan<byte> key, bool hidesFirstWords = false)
     {
         var text = key[..Math.Min(key.Length, MaxKeyBytes)];
+        if (text.IndexOf("__MSOC"u8) >= 0)
+        {
+            return Signal.OutputCache;
+        }
+
         text = text.IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var binary ? text[..binary] : text;
         var isCut = text.Length < key.Length;
         text = isCut ? text[..(text.LastIndexOfAny(Separators) + 1)] : text;
@@ -60,7 +68,8 @@ internal sealed class KeyPatterns
                 continue;
             }
 
-            var length = end == 0 ? Encoding.ASCII.GetChars(segment, buffer) : Mask(segment, buffer);
+            var isVersion = KeepsVersions && end > 0 && segment is [(byte)'v' or (byte)'V', >= (byte)'0' and <= (byte)'9'];
+            var length = end == 0 || isVersion ? Encoding.ASCII.GetChars(segment, buffer) : Mask(segment, buffer);
             node = GetChild(node, buffer[..length], isWord: end != 0, hidesFirstWords);
         }
 

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -30,30 +31,53 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
     {
         DrillResult[] results = [.. verdicts.Select(verdict => verdict.Result)];
         var (outcome, summary) = Conclude(results, abortReason);
-        var affected = results.Where(result => result.Impact is { IsAffected: true }).DistinctBy(result => result.Scenario).Count();
-        var causes = verdicts.SelectMany(verdict => verdict.Causes).Distinct()
-            .Select(cause => cause == Budgets.Exceeded ? Recommendations.ForBudgets(Apps, results) : cause);
+        var advice = ImpactAdvice.Create(judge.Timeline, results);
+        DrillCause[] causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge).Select(advice.AddTo)];
+        var fixes = advice.Fixes.Where(_ => !causes.Any(cause => cause.Id == Budgets.Exceeded.Id));
+        string[] harms = [.. verdicts.SelectMany(verdict => verdict.Warnings).Distinct()];
         return new()
         {
             Name = name,
             Outcome = outcome,
-            Summary = summary + (affected == 0 ? null : $" Users were affected in {Units.Count(affected, "scenario")}.")
-                + (abortReason is null ? DescribeGaps(results) : null)
+            Summary = DescribeImpact(results) + summary + (abortReason is null ? DescribeGaps(results) : null)
                 + (options.Omissions.Count > 0 && abortReason is null ? $" Left out: {string.Join(", ", options.Omissions)}." : null),
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
             Results = results,
             Comparison = options.Comparison,
             HasBudget = options.HasBudget,
-            Causes = [.. causes.GroupBy(cause => cause.Id, Merge, StringComparer.Ordinal)],
-            Recommendations = [.. Recommendations.ForImpact(Apps, results)],
+            Causes = causes,
+            Advice = advice,
+            Recommendations = [.. advice.Requests, .. fixes.Select(fix => $"{fix}")],
+            Harms = harms,
             Warnings =
             [
-                .. verdicts.SelectMany(verdict => verdict.Warnings).Distinct(),
+                .. harms,
                 .. GetUnusedCauses(results),
                 .. Apps.Where(_ => judge.HasBaseline).SelectMany(app => Coverage.GetWarnings(app, judge.GetBaseline(app))),
             ],
         };
+    }
+
+    /// <summary>Returns a sentence that says what users saw, with a trailing space, or null if no scenario has completed.</summary>
+    private static string? DescribeImpact(DrillResult[] results)
+    {
+        var impacts = results.Where(result => result.Impact is not null).ToList();
+        var requests = impacts.SelectMany(result => result.Impact!.Requests).ToList();
+        if (requests.Sum(request => request.Sent) == 0)
+        {
+            return impacts.Count == 0 ? null : "The impact on users is unknown, because no request was measured. ";
+        }
+
+        if (requests.FindAll(request => request.IsAffected) is not [_, ..] affected)
+        {
+            return "The faults made no request fail or wait. ";
+        }
+
+        var scenarios = impacts.Where(one => one.Impact!.Requests.Any(request => request.IsAffected)).DistinctBy(one => one.Scenario);
+        var failures = affected.Sum(one => one.Failed) is > 0 and var failed ? $"saw {Units.Count(failed, "failed request")} and " : null;
+        return $"Users {failures}waited up to {Units.Time(affected.Max(one => one.MaxMilliseconds) / 1000.0)}, "
+            + $"in {Units.Count(scenarios.Count(), "scenario")}. ";
     }
 
     /// <summary>Returns sentences that qualify a verdict, each with a leading space.</summary>
@@ -63,9 +87,6 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             : null)
         + (Apps.Where(_ => judge.HasBaseline).Sum(app => judge.GetBaseline(app).FailingRequests.Count) is > 0 and var failing
             ? $" Not judged: {Units.Count(failing, "request")} that failed without a fault."
-            : null)
-        + (options.IsStandalone && Apps.All(app => app.Requests.Count == 0)
-            ? " It sent no requests, so the impact on users is unknown."
             : null);
 
     /// <summary>Combines the advice for apps in different languages that have the same cause.</summary>
@@ -92,12 +113,13 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             && !(result.IsUncovered && options.IsStandalone));
         var accepted = results.Count(one => one.IsAccepted) is > 0 and var count ? $", with {Units.Count(count, "accepted result")}" : null;
         var passed = results.Where(one => one.IsAccepted || !one.IsUncovered).DistinctBy(one => one.Scenario).Count();
+        var reason = !options.HasBudget && results.Any(one => one.Impact is { IsAffected: true }) ? ", because it has no budget" : null;
         var drill = $"The drill of {name}";
         return findings > 0 ? (DrillOutcome.Failed, $"{drill} has {Units.Count(findings, "finding")}. {abortReason}".TrimEnd())
             : abortReason is not null ? (DrillOutcome.Inconclusive, abortReason)
             : open > 0 ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive: {Units.Count(open, "result")} had no verdict.")
             : results.Any(one => one.Outcome == DrillOutcome.Inconclusive) && results.All(one => one.Outcome != DrillOutcome.Passed)
                 ? (DrillOutcome.Inconclusive, $"{drill} is inconclusive, because nothing was seen to recover.")
-            : (DrillOutcome.Passed, $"{drill} passed {Units.Count(passed, "scenario")}{accepted}.");
+            : (DrillOutcome.Passed, $"{drill} passed {Units.Count(passed, "scenario")}{accepted}{reason}.");
     }
 }

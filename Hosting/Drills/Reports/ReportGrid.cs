@@ -20,25 +20,20 @@ internal static class ReportGrid
         return [["Scenario", .. resources], .. report.Results.GroupBy(result => result.Scenario, StringComparer.Ordinal).Select(GetRow)];
     }
 
-    /// <summary>Returns the table as text, or an empty string if no scenario ran. Columns that don't fit go in further tables.</summary>
-    public static string Write(DrillReport report, int width)
+    /// <summary>Returns the lines of the table, or none if no scenario ran. If it's too wide, each row has only its worst result.</summary>
+    public static string[] Write(DrillReport report, int width)
     {
-        var rows = GetRows(report).ToList();
-        int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
-        rows.Insert(1, [.. widths.Select(length => new string('-', length))]);
-        List<List<int>> tables = [];
-        foreach (var column in Enumerable.Range(1, HasResults(report) ? widths.Length - 1 : 0))
-        {
-            if (tables.Count == 0 || tables[^1].Sum(one => widths[one] + Gap.Length) + widths[column] > width)
-            {
-                tables.Add([0]);
-            }
+        static string[] Align(string[][] rows) =>
+        [
+            .. rows.Select(row =>
+                string.Join(Gap, row.Select((cell, column) => cell.PadRight(rows.Max(other => other[column].Length)))).TrimEnd()),
+        ];
 
-            tables[^1].Add(column);
-        }
-
-        return string.Join("\n\n", tables.Select(columns => string.Join('\n', rows.Select(row =>
-            string.Join(Gap, columns.Select(column => row[column].PadRight(widths[column]))).TrimEnd()))));
+        var lines = HasResults(report) ? Align(GetRows(report)) : [];
+        var worst = report.Results.GroupBy(result => result.Scenario, (_, row) => row.MaxBy(GetSeverity)!);
+        return lines.All(line => line.Length <= width)
+            ? lines
+            : Align([["Scenario", "Worst app", "Result"], .. worst.Select(one => new[] { one.Scenario, one.Resource, Describe(one) })]);
     }
 
     /// <summary>Returns the text of a cell, such as <c>Recovered in 2 s; 27 of 51 failed</c>.</summary>
@@ -51,6 +46,13 @@ internal static class ReportGrid
         { Outcome: DrillOutcome.Exited } => "EXITED",
         _ => "No verdict",
     } + (result.IsAccepted ? " (accepted)" : null) + (result.Impact is { IsAffected: true } impact ? $"; {Describe(impact)}" : null);
+
+    private static (bool, bool, int?, int?, bool) GetSeverity(DrillResult result) => (
+        result is { Findings.Count: > 0, IsAccepted: false },
+        result is { Outcome: DrillOutcome.Inconclusive, IsUncovered: false },
+        result.Impact?.Requests.Sum(request => request.Failed),
+        result.Impact?.Requests.Max(request => (int?)request.MaxMilliseconds),
+        !result.IsUncovered);
 
     private static string Describe(DrillImpact impact)
     {

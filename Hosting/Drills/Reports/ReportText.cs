@@ -59,7 +59,9 @@ internal static class ReportText
         new("Impact on users:", [.. report.Results.Where(result => result is { Findings: [], Impact.IsAffected: true })
             .Where(result => report.Comparison?.Apps.Contains(result.Resource) != true)
             .Select(result => ($"{result.Resource}, {result.Scenario}:", result.Impact!.Summary))]),
-        CreateSection("To reduce the impact:", report.Recommendations),
+        CreateSection("What the requests waited for:", report.Advice.Requests),
+        .. report.Advice.Fixes.Where(fix => report.Recommendations.Contains($"{fix}"))
+            .Select(fix => CreateSection($"Fix for {fix.App}:", fix.Steps.Concat(fix.Limits)) with { Code = fix.Code }),
         CreateSection("Inconclusive:", GetUndecided(report, isUncovered: false)),
         CreateSection("Not covered:", GetUndecided(report, isUncovered: true)),
         CreateSection("Recovered:", report.Results.Where(result => result.Outcome == DrillOutcome.Passed)

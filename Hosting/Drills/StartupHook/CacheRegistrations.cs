@@ -9,7 +9,9 @@ internal static class CacheRegistrations
     /// <summary>Adds a step to an <see cref="IHostBuilder"/> that runs after the app has registered its services.</summary>
     public static void Intercept(object builder) => ((IHostBuilder)builder).ConfigureServices((_, services) => Guard.Run(() =>
     {
-        for (var i = 0; i < services.Count; i++)
+        SettingsReport.Add(services);
+        var disablesLocalCache = Environment.GetEnvironmentVariable("REDIS_DRILL_NO_LOCAL_CACHE") == bool.TrueString;
+        for (var i = 0; disablesLocalCache && i < services.Count; i++)
         {
             if (services[i].ServiceType.FullName is HybridCacheFlags.ServiceName or FusionCacheProxy.ServiceName
                 or FusionCacheProxy.ProviderName)

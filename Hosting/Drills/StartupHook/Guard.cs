@@ -17,7 +17,7 @@ internal static class Guard
             if (Interlocked.Exchange(ref _hasWarned, 1) == 0)
             {
                 Console.Error.WriteLine(
-                    $"The drill couldn't disable a cache's memory tier ({failure.GetType().Name}). Disable it in the cache's options.");
+                    $"The drill couldn't read a cache's settings or disable its memory tier ({failure.GetType().Name}).");
             }
         }
     }

@@ -34,6 +34,11 @@ internal sealed record AppTimeline(string Name)
 
     public List<DrillRequestCost> Costs { get; init; } = [];
 
+    /// <summary>Gets or sets the Redis commands that the requests to this app cause without a fault.</summary>
+    public IReadOnlyList<RequestCommand> Commands { get; set; } = [];
+
+    public IReadOnlyList<KeyUse> Keys { get; set; } = [];
+
     /// <summary>
     /// Gets or sets the estimated time at which the app could first have answered its discovered requests, or null if it has none.
     /// </summary>

@@ -28,6 +28,9 @@ internal sealed record Signal(SignalKind Kind, string Command, string? Pattern, 
     /// <summary>The characters that separate the segments of a key or channel.</summary>
     public const string Separators = ":/#{}|=?&,;()[] ";
 
+    /// <summary>The pattern of all keys of ASP.NET Core's output cache, which consist of whole URLs.</summary>
+    public const string OutputCache = "the output cache";
+
     private static readonly char[] SeparatorList = [.. Separators];
 
     /// <summary>Gets a value indicating whether this is a write that a replica or a full server would reject.</summary>
@@ -40,8 +43,12 @@ internal sealed record Signal(SignalKind Kind, string Command, string? Pattern, 
 
     /// <summary>Determines whether another signal differs only in the segments of its pattern that are <c>*</c> in this one.</summary>
     public bool Covers(Signal other) => (Kind, Command, Database) == (other.Kind, other.Command, other.Database)
-        && Pattern?.Contains('*', StringComparison.Ordinal) == true && Pattern.Split(SeparatorList) is var own
-        && other.Pattern?.Split(SeparatorList) is { } theirs
+        && Pattern?.Contains('*', StringComparison.Ordinal) == true && other.Pattern is not null
+        && Covers(Pattern, other.Pattern, SeparatorList);
+
+    /// <summary>Determines whether a pattern differs from another one only in the segments that are <c>*</c>.</summary>
+    public static bool Covers(string pattern, string other, params char[] separators) =>
+        pattern.Split(separators) is var own && other.Split(separators) is var theirs
         && own.Length == theirs.Length && own.Zip(theirs).All(pair => pair.First == pair.Second || pair.First == "*");
 
     public override string ToString() => Kind switch

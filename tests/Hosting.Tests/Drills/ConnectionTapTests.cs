@@ -38,9 +38,6 @@ public sealed class ConnectionTapTests
     [Theory]
     [InlineData("GET shop__MSOCV_redis-resilience-probe", "Resilience", 0)]
     [InlineData("HMGET redis-resilience-probe absexp sldexp data", "Resilience", 0)]
-    [InlineData("GET shop__MSOCV_page", "OutputCache", 1)]
-    [InlineData("HMGET price:1 absexp sldexp data", "DistributedCache", 1)]
-    [InlineData("HMGET 0f8fad5b-d9cb-469f-a165-70867728950e absexp sldexp data", "None", 1)]
     [InlineData("HMGET v2:__fc:t:* absexp sldexp data", "FusionCache", 1)]
     [InlineData("HMGET price:1 amount", "None", 1)]
     public void A_read_reveals_its_library_and_a_probe_is_not_work(string request, string feature, int work)

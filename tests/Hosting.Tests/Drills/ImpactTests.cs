@@ -36,7 +36,7 @@ public sealed class ImpactTests
     public void Impact_is_reported_but_does_not_fail_a_drill_without_a_budget()
     {
         _drill.Report.AssertPassed();
-        Message.Names($"{_drill.Report}", "Users were affected", "GET /: 2 of 5 requests failed", "1.5 s", "10 ms");
+        Message.Names($"{_drill.Report}", "Users saw 2 failed requests", "GET /: 2 of 5 requests failed", "1.5 s", "10 ms");
         Assert.Equal([0.75, 1.75], _drill.Result.Impact!.Requests[0].Points.Where(point => point.IsFailed).Select(point => point.Seconds));
     }
 

@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Drills.Caches;
+using RedisTopologies.Hosting.Drills.Apps;
 using TestServers;
 
 namespace Hosting.Tests.Drills;
@@ -22,7 +22,7 @@ public sealed class LocalCacheTests
         await using var application = await DrilledApplication.StartAsync(cache =>
             apps = [AddCatalog(cache.AsProcess(), "shared", library), AddCatalog(cache, "local", library, "memory")]);
 
-        using (LocalCacheSwitch.Disable(apps))
+        using (StartupHooks.Add(apps, disablesLocalCache: true))
         {
             await Task.WhenAll(apps.Select(app => RestartAsync(application, app)));
             Assert.Equal(Calls, await FindCallsThatNoticeAFlushAsync(application, "shared"));
@@ -41,7 +41,7 @@ public sealed class LocalCacheTests
         var project = CreateProject("App.csproj");
         var context = new EnvironmentCallbackContext(new(DistributedApplicationOperation.Run));
         context.EnvironmentVariables[Hooks] = isExpression ? ReferenceExpression.Create($"Own") : "Own";
-        using var disabled = LocalCacheSwitch.Disable([project]);
+        using var disabled = StartupHooks.Add([project], disablesLocalCache: true);
 
         await project.Annotations.OfType<EnvironmentCallbackAnnotation>().Single().Callback(context);
 
@@ -54,10 +54,10 @@ public sealed class LocalCacheTests
     {
         IResource[] others = [new ContainerResource("container"), new ExecutableResource("script", "node", ".")];
 
-        using var disabled = LocalCacheSwitch.Disable(others);
+        using var disabled = StartupHooks.Add(others, disablesLocalCache: true);
 
         Assert.DoesNotContain(others, other => other.HasAnnotationOfType<EnvironmentCallbackAnnotation>());
-        Assert.All(others, other => Assert.Null(LocalCacheSwitch.FindLibrary(other)));
+        Assert.All(others, other => Assert.Null(ProjectPackages.FindLocalCache(other)));
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class LocalCacheTests
         Directory.CreateDirectory(Path.Join(directory.Path, Path.GetDirectoryName(file)));
         File.WriteAllText(Path.Join(directory.Path, file), text);
 
-        Assert.Equal(expected, LocalCacheSwitch.FindLibrary(CreateProject(Path.Join(directory.Path, "App", "App.csproj"))));
+        Assert.Equal(expected, ProjectPackages.FindLocalCache(CreateProject(Path.Join(directory.Path, "App", "App.csproj"))));
     }
 
     private static ProjectResource CreateProject(string path) => new("app") { Annotations = { new Metadata(path) } };

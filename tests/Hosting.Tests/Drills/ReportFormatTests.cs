@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using RedisTopologies;
-using RedisTopologies.Hosting.Drills.CommandLine;
+using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Reports;
 
 namespace Hosting.Tests.Drills;
@@ -59,35 +59,54 @@ public sealed class ReportFormatTests
     }
 
     [Fact]
-    public void The_grid_shows_the_impact_and_is_split_to_fit()
+    public void The_grid_shows_every_app_if_they_fit_and_otherwise_the_worst()
     {
         var impact = new DrillImpact { IsAffected = true, Requests = [new() { IsAffected = true, Sent = 51, Failed = 27 }] };
+        var report = new DrillReport { Results = [Uncovered, Passed with { Impact = impact }] };
 
         Assert.Equal(
-            """
-            Scenario   api
-            --------   ---------------------------------
-            outage     Recovered in 2 s; 27 of 51 failed
-
-            Scenario   idle
-            --------   -----------
-            outage     Not covered
-            """.ReplaceLineEndings("\n"),
-            ReportGrid.Write(new() { Results = [Passed with { Impact = impact }, Uncovered] }, width: 57));
+            ["Scenario   idle          api", "outage     Not covered   Recovered in 2 s; 27 of 51 failed"],
+            ReportGrid.Write(report, width: 58));
+        Assert.Equal(
+            ["Scenario   Worst app   Result", "outage     api         Recovered in 2 s; 27 of 51 failed"],
+            ReportGrid.Write(report, width: 57));
     }
 
     [Fact]
-    public void A_drill_that_stops_at_the_coverage_check_says_everything_once()
+    public void A_drill_that_stops_at_the_coverage_check_ends_with_the_first_step()
     {
-        var report = new DrillReport { Summary = "No verdict.", Results = [NotRun], Coverage = ["api is idle."] };
-        using var output = new StringWriter();
-        var console = new DrillConsole(output, output, width: 80, TimeProvider.System);
+        var report = new DrillReport
+        {
+            Summary = "No verdict.",
+            Results = [NotRun],
+            Coverage = ["api is idle.", "Next step: Sign in.", "Also: Wait."],
+        };
 
-        console.Announce("Coverage:\n  api is idle.");
-        console.WriteReport(report);
+        Assert.Equal("\nNext step: Sign in.\n\nNo verdict.", new ReportScreen(report, width: 80).Write());
+    }
 
-        Assert.Equal("No verdict.\n\nCoverage:\n  api is idle.", $"{report}");
-        Assert.EndsWith(
-            "Coverage:\n         api is idle.\n\nNo verdict.\n", $"{output}".ReplaceLineEndings("\n"), StringComparison.Ordinal);
+    [Theory]
+    [InlineData(80)]
+    [InlineData(100)]
+    [InlineData(200)]
+    public void A_large_report_fits_on_a_screen_and_keeps_the_first_fix_whole(int width)
+    {
+        string[] apps = [.. Enumerable.Range(1, 8).Select(number => $"service-{number}")];
+        var advice = string.Join(' ', Enumerable.Repeat("Confirm this first.", 12));
+        var report = new DrillReport
+        {
+            Summary = "Users waited.",
+            Path = $"/{new string('p', 150)}.html",
+            Results = [.. apps.SelectMany(_ => DrillScenario.All, (app, one) => Passed with { Resource = app, Scenario = one.Name })],
+            Advice = new([.. apps.Select(app => $"{app}, GET /: up to 5 s.")], [.. apps.Select(app => new AppFix(app, [advice], "A();\nB();", []))]),
+            Harms = ["The session failed."],
+        };
+
+        var text = new ReportScreen(report, width).Write();
+
+        Assert.InRange(text.Split('\n').Sum(line => Math.Max(1, (line.Length + width - 1) / width)), 30, ReportScreen.MaxLines);
+        Message.Names(text, "service-1, GET /", "Fix for service-1:", "first.\n    A();\n    B();", "The session failed.", report.Path);
+        Message.Names(text, "Omitted");
+        Assert.EndsWith("\nUsers waited.", text, StringComparison.Ordinal);
     }
 }

@@ -1,4 +1,5 @@
 using RedisTopologies;
+using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -10,39 +11,106 @@ public sealed class ResilienceAdviceTests
 {
     private const string Client = "StackExchange.Redis";
     private const string Add = "Add the RedisTopologies.Resilience package";
+    private const string Call = "builder.AddRedisResilience();";
 
+    private static readonly RequestCommand OutputCache = new("GET /", "api", new(SignalKind.Read, "GET", Signal.OutputCache));
     private static readonly Signal Deletion = Behavior.Write with { Command = "UNLINK" };
 
     [Theory]
-    [InlineData(Client, "OutputCache", "outage", true)]
-    [InlineData(Client, "DistributedCache", "slow-redis", true)]
-    [InlineData(Client, "None", "silent-connections", true, 20)]
-    [InlineData(Client, "None", "silent-connections", false, 5)]
-    [InlineData(Client, "DistributedCache, FusionCache", "outage", false)]
-    [InlineData(Client, "None", "outage", false)]
-    [InlineData(Client, "OutputCache", "no-fault", false)]
-    [InlineData(Client, "OutputCache, Resilience", "outage", false)]
-    [InlineData("ioredis", "None", "silent-connections", false, 20)]
-    public void The_package_is_recommended_only_for_an_impact_that_it_reduces(
-        string client, string features, string name, bool expected, int recovery = -1)
+    [InlineData(Client, "None", "outage", Add)]
+    [InlineData(Client, "ResiliencePackage", "outage", "doesn't call it")]
+    [InlineData(Client, "Resilience", "outage", null)]
+    [InlineData(Client, "None", "no-fault", null)]
+    [InlineData("ioredis", "None", "outage", null)]
+    public void The_package_is_the_fix_for_output_caching_unless_it_is_active(string client, string features, string name, string? expected)
     {
         var scenario = DrillScenario.All.Append(DrillScenario.NoFault).First(one => one.Name == name);
-        var drill = new SimulatedDrill(null, App(Enum.Parse<AppFeatures>(features), client))
-            .Trial(scenario, time => new() { Latency = time < recovery ? 3 : 0.01 });
-        Assert.Equal(expected, $"{drill.Report}".Contains(Add));
-        Assert.Equal(features == "DistributedCache", $"{drill.Report}".Contains("CacheKeyPrefixes"));
+        var app = App(Enum.Parse<AppFeatures>(features), client) with { Commands = [OutputCache] };
+        var drill = new SimulatedDrill(null, app).Trial(scenario, SlowDuringFault);
+        Assert.Equal(expected is not null, drill.Report.Recommendations.Any(one => one.EndsWith($"\n\n{Call}", StringComparison.Ordinal)));
 
         drill.Options.MaxLatency = TimeSpan.FromSeconds(1);
-        var advice = Assert.Single(drill.Report.Causes).Advice;
-        Assert.Equal((expected, features.Contains("Resilience")), (advice.Contains(Add), advice.Contains("already references")));
-        Assert.Contains("short timeout", advice);
-        Assert.Empty(drill.Report.Recommendations);
+        var cause = Assert.Single(drill.Report.Causes);
+        Assert.Contains(expected ?? "short timeout", cause.Advice);
+        Assert.Equal(expected is null ? null : $"// In api:\n{Call}", cause.Code);
+        Assert.DoesNotContain(drill.Report.Recommendations, one => one.Contains(Call));
+    }
+
+    [Theory]
+    [InlineData("GET", "the output cache", "None", "output caching", Call)]
+    [InlineData("HMGET", "v2:games", "FusionCache", "FusionCache", "DistributedCacheHardTimeout")]
+    [InlineData("PUBLISH", "Chat.Hub:user:*", "SignalR", "SignalR", "without its backplane")]
+    [InlineData("PUBLISH", "news:user:*", "None", "direct commands", "RunAsSentinel")]
+    [InlineData("ZRANGE", "scores", "FusionCache", "direct commands", "Redis is the app's store")]
+    [InlineData("HMGET", "*", "None", "the session", "ISession.IsAvailable")]
+    public void Each_library_is_named_and_has_its_own_fix(string command, string pattern, string features, string library, string fix)
+    {
+        var app = App(Enum.Parse<AppFeatures>(features)) with
+        {
+            Commands = [new("GET /", "api", new(SignalKind.Read, command, pattern))],
+            Keys = [new("*", "*", RedisLibrary.Session), new("v2:games", "v2:games", RedisLibrary.DistributedCache)],
+        };
+
+        var report = new SimulatedDrill(null, app).Trial(SlowDuringFault).Report;
+
+        Assert.Equal($"api, GET /: up to 1.5 s, waiting for {library}.", report.Recommendations[0]);
+        Assert.Contains(fix, report.Recommendations[1]);
+        Assert.StartsWith("Users waited up to 1.5 s, in 1 scenario.", report.Summary, StringComparison.Ordinal);
+    }
+
+    /// <summary>A key that starts with + is filled after a miss, one with ! is also updated, and any other is only read.</summary>
+    [Theory]
+    [InlineData("product:", "+product:*")]
+    [InlineData("v1:product-", "+v1:product-*")]
+    [InlineData("products:all", "+products:all")]
+    [InlineData("venue:", "+venue:Night *:SSE Arena", "venue:Final:The O*")]
+    [InlineData("shop:product:", "+shop:product:*", "shop:gone:*")]
+    [InlineData(null, "product:*")]
+    [InlineData(null, "!product:*")]
+    [InlineData(null, "+product:*", "product:*:owner")]
+    [InlineData(null, "+refreshtoken:*")]
+    [InlineData(null, "+user:*:profile")]
+    [InlineData(null, "+*")]
+    public void A_prefix_needs_a_fill_and_must_cover_nothing_else(string? expected, params string[] keys)
+    {
+        KeyUse[] uses = [.. keys.Select(key =>
+            new KeyUse(key, key.TrimStart('+', '!'), RedisLibrary.DistributedCache, key[0] is '+' or '!', key[0] == '!'))];
+        var app = App(AppFeatures.None) with
+        {
+            Keys = uses,
+            Commands = [.. keys.Select(key => new RequestCommand("GET /", "api", new(SignalKind.Read, "HMGET", key)))],
+        };
+
+        var fix = Assert.Single(new SimulatedDrill(null, app).Trial(SlowDuringFault).Report.Advice.Fixes);
+
+        Assert.Equal(
+            expected is null ? null : $"builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(\"{expected}\"));", fix.Code);
+    }
+
+    [Fact]
+    public void A_request_that_removes_a_tag_of_cached_entries_needs_deferred_invalidations()
+    {
+        const string tag = $"{KeyUse.TagMarker}Products";
+        var app = App(AppFeatures.None) with
+        {
+            Keys = [new("item:*", "item:*", RedisLibrary.HybridCache, IsFilled: true), new(tag, tag, RedisLibrary.HybridCache, IsUpdated: true)],
+        };
+        Dependency[] waits =
+        [
+            new(new("GET /", "api", new(SignalKind.Read, "HMGET", "item:*")), RedisLibrary.HybridCache, app.Keys[0]),
+            new(new("POST /", "api", new(SignalKind.Write, "HMSET", tag)), RedisLibrary.HybridCache, app.Keys[1]),
+        ];
+
+        var fix = new AppFixBuilder(app, waits).Build(waits, isUnhealthy: false, isSlowToReconnect: false)!;
+
+        Message.Names(fix.Code!, "Add(\"item:\")", "Add(\"Products\")", "DeferInvalidations = true");
+        Assert.Empty(fix.Limits);
     }
 
     [Fact]
     public void The_package_is_not_recommended_without_an_impact_or_for_another_cause()
     {
-        var drill = new SimulatedDrill(null, App(AppFeatures.OutputCache)) { Options = { MaxErrors = 0 } };
+        var drill = new SimulatedDrill(null, App(AppFeatures.None) with { Commands = [OutputCache] }) { Options = { MaxErrors = 0 } };
 
         drill.Trial(_ => new()).Trial(DrillScenario.EmptyRestart, _ => new() { Error = "NOGROUP", Status = "500" });
 
@@ -52,11 +120,11 @@ public sealed class ResilienceAdviceTests
     [Fact]
     public void The_advice_for_a_front_end_names_the_app_that_has_the_cache()
     {
-        var web = SimulatedDrill.App("web") with { UsesRedis = false, Dependencies = ["api"] };
+        var web = SimulatedDrill.App("web") with { UsesRedis = false, Dependencies = ["api"], Commands = [OutputCache] };
 
-        var report = new SimulatedDrill(null, App(AppFeatures.OutputCache), web).Trial(_ => new(), SlowDuringFault).Report;
+        var report = new SimulatedDrill(null, App(AppFeatures.None), web).Trial(_ => new(), SlowDuringFault).Report;
 
-        Message.Names(Assert.Single(report.Recommendations), "builder.AddRedisResilience()", "of api");
+        Assert.Equal([("api", Call)], report.Advice.Fixes.Select(fix => (fix.App, fix.Code)));
     }
 
     [Fact]
@@ -68,8 +136,19 @@ public sealed class ResilienceAdviceTests
     }
 
     [Theory]
+    [InlineData(20, true)]
+    [InlineData(5, false)]
+    public void The_package_is_recommended_for_a_slow_recovery_from_silence(int recovery, bool expected)
+    {
+        var drill = new SimulatedDrill(null, App(AppFeatures.None))
+            .Trial(DrillScenario.SilentConnections, time => new() { Latency = time < recovery ? 3 : 0.01 });
+
+        Assert.Equal(expected, $"{drill.Report}".Contains(Add));
+    }
+
+    [Theory]
     [InlineData("Other", Add)]
-    [InlineData(ResilienceFix.Package, "The app already references")]
+    [InlineData(ResilienceFix.Package, "The app references")]
     public void The_fix_for_a_connection_starts_with_the_package_and_keeps_the_alternative(string reference, string start)
     {
         using var directory = new TemporaryDirectory();

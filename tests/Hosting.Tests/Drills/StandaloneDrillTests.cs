@@ -30,14 +30,15 @@ public sealed class StandaloneDrillTests : IDisposable
     {
         var output = await RunAsync(0, $"--drill {ShortDrill} --jobs worker", worker: "true");
 
-        Message.Names(output, "unrelated exited with code 1", "Running outage", "Recovered in", FindReport("*.md"), FindReport("*.xml"));
+        Message.Names(output, "unrelated exited with code 1", "Running outage", "Recovered in", FindReport("*.html"));
+        Assert.DoesNotContain("Redis traffic of each request", output, StringComparison.Ordinal);
         Assert.DoesNotContain("info:", output, StringComparison.Ordinal);
     }
 
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_finding_exits_with_1() =>
-        Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms"), "FAILED", "budget");
+        Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms --full-report"), "FAILED", "Redis traffic of each request");
 
     [Theory]
     [Trait("Duration", "Long")]

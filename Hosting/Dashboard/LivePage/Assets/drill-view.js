@@ -139,6 +139,12 @@ function drawFinding({ resource, scenario, state, evidence, impact, isAccepted }
 /** Formats the calls in a sentence, such as `builder.AddRedisResilience()`, as code. @param {string} text */
 const markCode = text => text.split(/(\w[\w.]*\(\))/).map((part, index) => (index % 2 ? html('code', {}, part) : part));
 
+/** Draws a paragraph, and the code that can follow it after a blank line. @param {string} recommendation */
+function drawRecommendation(recommendation) {
+  const [text, code] = recommendation.split('\n\n');
+  return [html('p', {}, markCode(text)), code && html('pre', { tabindex: 0 }, html('code', {}, code))];
+}
+
 /** @param {DrillCause} cause @param {DrillResult[]} results */
 function drawCause({ id, title, advice, code }, results) {
   const findings = results.flatMap(result => result.findings.filter(one => one.cause === id).map(one => ({ ...result, ...one })));
@@ -183,7 +189,7 @@ function drawDetails({ scenarios, resources, results, causes, recommendations = 
       'section',
       { class: 'drill-advice' },
       html('h2', {}, 'How do I reduce the impact?'),
-      recommendations.map(line => html('p', {}, markCode(line)))),
+      recommendations.map(drawRecommendation)),
     drawNotes('No verdict', drawUndecided(results.filter(one => one.outcome === 'inconclusive' && !one.isUncovered))),
     drawNotes('Not covered', drawUndecided(results.filter(one => one.isUncovered))),
     notes,

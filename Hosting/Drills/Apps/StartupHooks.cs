@@ -1,30 +1,29 @@
-using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Planning.Files;
 
-namespace RedisTopologies.Hosting.Drills.Caches;
+namespace RedisTopologies.Hosting.Drills.Apps;
 
-/// <summary>Disables the memory tier of HybridCache and FusionCache in .NET projects, by starting them with a startup hook.</summary>
-internal static class LocalCacheSwitch
+/// <summary>Starts .NET projects with a hook that reports their cache settings, and that can disable their memory caches.</summary>
+internal static class StartupHooks
 {
     private const string HooksVariable = "DOTNET_STARTUP_HOOKS";
     private const string HookFile = "RedisTopologies.Hosting.StartupHook.dll";
 
-    /// <summary>The libraries and their packages. FusionCache is first, because an app that has both can use it as a HybridCache.</summary>
-    private static readonly (string Name, string Package)[] Libraries =
-        [("FusionCache", "ZiggyCreatures.FusionCache"), ("HybridCache", "Microsoft.Extensions.Caching.Hybrid")];
-
     private static readonly TopologyDirectory HookDirectory = new(TemporaryRoot.NewPath(), "drill", isPersistent: false);
 
-    /// <summary>Disables the memory tier in each start of the projects until the result is disposed. Other resources are ignored.</summary>
+    /// <summary>Adds the hook to each start of the projects until the result is disposed. Other resources are ignored.</summary>
     /// <exception cref="DistributedApplicationException">The hook can't be saved.</exception>
-    public static IDisposable Disable(IEnumerable<IResource> resources)
+    public static IDisposable Add(IEnumerable<IResource> resources, bool disablesLocalCache)
     {
         // Aspire evaluates the annotations again for each start. It caches a result in the annotation, so projects can't share one.
         var hook = SaveHook();
         var annotations = resources.Where(resource => ProjectPackages.FindProject(resource) is not null).Distinct().ToDictionary(
             resource => resource,
-            _ => new EnvironmentCallbackAnnotation((Dictionary<string, object> variables) => variables[HooksVariable] =
-                new HookList(variables.GetValueOrDefault(HooksVariable) ?? Environment.GetEnvironmentVariable(HooksVariable), hook)));
+            _ => new EnvironmentCallbackAnnotation((Dictionary<string, object> variables) =>
+            {
+                var existing = variables.GetValueOrDefault(HooksVariable) ?? Environment.GetEnvironmentVariable(HooksVariable);
+                variables[HooksVariable] = new HookList(existing, hook);
+                variables["REDIS_DRILL_NO_LOCAL_CACHE"] = $"{disablesLocalCache}";
+            }));
         foreach (var (resource, annotation) in annotations)
         {
             resource.Annotations.Add(annotation);
@@ -32,12 +31,6 @@ internal static class LocalCacheSwitch
 
         return new Scope(annotations);
     }
-
-    /// <summary>Returns "HybridCache" or "FusionCache" if a project depends on that library, even indirectly, and otherwise null.</summary>
-    public static string? FindLibrary(IResource resource) =>
-        ProjectPackages.Find(resource, [.. Libraries.Select(library => library.Package)]) is { } package
-            ? Array.Find(Libraries, library => library.Package == package).Name
-            : null;
 
     /// <summary>Saves the hook until the AppHost exits, because a process that's still starting would fail without the file.</summary>
     private static string SaveHook()
@@ -50,7 +43,7 @@ internal static class LocalCacheSwitch
             // Each drill has its own copy, because an app may have loaded an earlier one.
             var directory = Path.Join(HookDirectory.Path, Path.GetRandomFileName());
             PrivateFiles.CreateDirectory(directory);
-            using var hook = typeof(LocalCacheSwitch).Assembly.GetManifestResourceStream(HookFile)!;
+            using var hook = typeof(StartupHooks).Assembly.GetManifestResourceStream(HookFile)!;
             using var file = File.Create(Path.Join(directory, HookFile));
             hook.CopyTo(file);
             return file.Name;
@@ -58,7 +51,7 @@ internal static class LocalCacheSwitch
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or DistributedApplicationException)
         {
             throw new DistributedApplicationException(
-                $"The drill can't disable local caches. Check that {Path.GetTempPath()} is writable and has free space.", failure);
+                $"The drill can't save its startup hook. Check that {Path.GetTempPath()} is writable and has free space.", failure);
         }
     }
 

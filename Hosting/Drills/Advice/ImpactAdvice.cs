@@ -1,0 +1,74 @@
+using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Advice;
+
+/// <summary>Says what each affected request waited for, and how to reduce the impact.</summary>
+/// <param name="Requests">A sentence for each affected request, starting with the worst.</param>
+/// <param name="Fixes">The fix for each app that has one. The app to change can be one that the affected app calls.</param>
+internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyList<AppFix> Fixes)
+{
+    /// <summary>The longest recovery from silence to expect with the resilience package. It may not improve on a faster one.</summary>
+    private const int MaxSilenceSeconds = 15;
+
+    public static ImpactAdvice None { get; } = new([], []);
+
+    public static ImpactAdvice Create(DrillTimeline timeline, IEnumerable<DrillResult> allResults)
+    {
+        var results = allResults.Where(IsDueToFault).ToList();
+        var all = timeline.Apps.ToDictionary(app => app.Name, app => RequestDependencies.Find(timeline, app).ToList());
+        var profiles = timeline.Apps.ToDictionary(app => app.Name, app => app.Profile);
+        var affected = (
+            from result in results
+            from request in result.Impact!.Requests
+            where request.IsAffected
+            group request by (App: result.Resource, Label: request.Request) into same
+            let waits = all[same.Key.App].FindAll(one =>
+                one.Command.Request == same.Key.Label && !RequestDependencies.FailsOpen(profiles[one.Command.App], one))
+            let failed = same.Sum(one => one.Failed)
+            let slowest = same.Max(one => one.MaxMilliseconds) / 1000.0
+            orderby failed descending, slowest descending
+            select (Waits: waits, Text: Describe($"{same.Key.App}, {same.Key.Label}", waits, failed, slowest))).ToList();
+        var fixes =
+            from app in timeline.Apps
+            let own = results.Where(result => result.Resource == app.Name).ToList()
+            select new AppFixBuilder(app, [.. all.Values.SelectMany(one => one).Where(one => one.Command.App == app.Name)]).Build(
+                waits: [.. affected.SelectMany(one => one.Waits).Where(one => one.Command.App == app.Name)],
+                isUnhealthy: own.Exists(result => result.Impact!.Health is { IsAffected: true }),
+                isSlowToReconnect: own.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name && one.Seconds > MaxSilenceSeconds));
+        return new([.. affected.Select(one => one.Text)], [.. fixes.OfType<AppFix>()]);
+    }
+
+    /// <summary>Returns the cause of an exceeded budget with the fixes as its advice. Any other cause is returned unchanged.</summary>
+    public DrillCause AddTo(DrillCause cause) => cause.Id != Budgets.Exceeded.Id || Fixes.Count == 0 ? cause : cause with
+    {
+        Advice = string.Join(' ', Fixes.Select(fix => fix.Text)),
+        Code = Fixes.Where(fix => fix.Code is not null).ToList() is [_, ..] all
+            ? string.Join("\n\n", all.Select(fix => $"// In {fix.App}:\n{fix.Code}"))
+            : null,
+    };
+
+    /// <summary>Determines whether only the fault explains an impact. Any other finding has its own fix.</summary>
+    private static bool IsDueToFault(DrillResult result) => result.Impact is not null && result.Scenario != DrillScenario.NoFault.Name
+        && result.Findings.All(finding => finding.Cause == Budgets.Exceeded.Id);
+
+    private static string Describe(string request, List<Dependency> waits, int failed, double slowest)
+    {
+        var libraries = string.Join(", ", waits.Select(one => one.Library).Distinct().Order().Select(RequestDependencies.GetName));
+        return $"{request}: {(failed > 0 ? $"{failed} failed, " : null)}up to {Units.Time(slowest)}"
+            + (waits.Count > 0 ? $", waiting for {libraries}." : ".");
+    }
+}
+
+/// <summary>Describes how to reduce the impact of faults in one app.</summary>
+/// <param name="App">The name of the app.</param>
+/// <param name="Steps">Sentences that say how to apply the code and what to confirm first. It's empty if there is no code.</param>
+/// <param name="Code">The code to paste, or null if no code helps.</param>
+/// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
+internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
+{
+    public string Text => string.Join(' ', [$"In {App}:", .. Steps, .. Limits]);
+
+    /// <summary>Returns the text, followed by a blank line and the code if there is any.</summary>
+    public override string ToString() => $"{Text}\n\n{Code}".TrimEnd();
+}

@@ -1,0 +1,32 @@
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Checks;
+
+/// <summary>Warns if a request succeeded although its session couldn't be read or saved. ASP.NET Core only logs such errors.</summary>
+internal static class SessionCheck
+{
+    /// <summary>The seconds after a response in which the session can still be saved and sampled.</summary>
+    private const double Margin = 2 * AppSample.Interval;
+
+    public static IEnumerable<CheckResult> Run(Trial trial) =>
+        from command in trial.App.Commands
+        where command.Signal.Command is "HMGET" or "HMSET" or "HSET" && trial.Baseline.Requests.ContainsKey(command.Request)
+        from sender in trial.Timeline.Apps
+        where sender.Name == command.App
+        where sender.Keys.Any(key => key.Library == RedisLibrary.Session && key.Pattern == command.Signal.Pattern)
+        where !trial.Baseline.First.GetRequests(command.Request).Any(result => Lacks(sender, command.Signal, result))
+        where trial.Whole.GetRequests(command.Request)
+            .Any(result => result.End + Margin <= trial.Now && Lacks(sender, command.Signal, result))
+        select new CheckResult(
+            CheckStatus.Pass,
+            $"session of {sender.Name}",
+            $"{sender.Name} returned successful responses while its session commands failed. Users can see an empty cart, or lose a "
+            + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.")
+        {
+            IsWarning = true,
+        };
+
+    /// <summary>Determines whether a request succeeded while no command of this kind did.</summary>
+    private static bool Lacks(AppTimeline sender, Signal signal, RequestResult result) =>
+        result.IsSuccess && !sender.GetPeriod(result.Start, result.End + Margin).Has(signal);
+}

@@ -1,0 +1,127 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Drills.Timeline;
+using RedisTopologies.Hosting.Network.Protocol;
+
+namespace RedisTopologies.Hosting.Drills.Recording;
+
+/// <summary>Follows a sample of an app's <c>IDistributedCache</c> keys, to learn which of them it fills after a miss.</summary>
+/// <remarks>Whole keys stay in memory. Only their patterns reach the timeline. Callers must hold the traffic's lock.</remarks>
+internal sealed partial class CacheEntries
+{
+    /// <summary>The maximum number of keys that are followed, in total and for one pattern.</summary>
+    private static readonly (int Total, int PerPattern) MaxKeys = (1000, 32);
+
+    private const int MaxKeyBytes = 1024;
+    private const int GuidLength = 36;
+
+    /// <summary>The offset of the payload's length in a HybridCache entry, and the number of bytes after the payload.</summary>
+    private static readonly (int Length, int Trailer) HybridLayout = (13, 2);
+
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly KeyPatterns _names = new() { KeepsVersions = true };
+    private bool _hasRemovedTag;
+
+    /// <summary>Gets or sets a value indicating whether a fault has begun. From then on, a write can follow a read that failed.</summary>
+    public bool HasFault { get; set; }
+
+    /// <summary>Matches an empty value, a flag, a number, or a random code. Such a value is more likely state than loaded data.</summary>
+    [GeneratedRegex("""(?i)^"?(true|false|null|[0-9a-f-]*)"?$""", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex Placeholder { get; }
+
+    /// <summary>Records a command of Microsoft's Redis cache. For a read, returns the entry that needs the reply.</summary>
+    public Entry? OnRequest(string command, string pattern, RespStrings arguments)
+    {
+        var key = arguments.Next();
+        if (command == "HGET" && arguments.Next().SequenceEqual("data"u8))
+        {
+            // HybridCache reads the data with a separate command.
+            _entries.GetValueOrDefault(GetText(key))?.IsHybrid = true;
+        }
+
+        if (command is not ("HMGET" or "HMSET" or "HSET") || !arguments.Next().SequenceEqual("absexp"u8)
+            || Find(GetText(key), pattern) is not { } entry)
+        {
+            return null;
+        }
+
+        if (command == "HMGET")
+        {
+            // The session middleware refreshes its key in each request, with a read that omits the data field.
+            entry.IsSession |= arguments.Remaining == 1 && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
+            return entry;
+        }
+
+        OnWrite(entry, value: arguments.After(4));
+        _hasRemovedTag |= pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal);
+        return null;
+    }
+
+    /// <summary>Returns what the app has done with each group of keys.</summary>
+    /// <param name="instanceNames">The <c>InstanceName</c> of each of the app's caches.</param>
+    public KeyUse[] Describe(IEnumerable<string> instanceNames)
+    {
+        string GetName(string key) => _names.Get(Encoding.UTF8.GetBytes(
+            key[instanceNames.Where(name => key.StartsWith(name, StringComparison.Ordinal)).Append("").Max(name => name.Length)..]));
+        return
+        [
+            .. from pair in _entries
+               group pair.Value by (pair.Value.Pattern, Name: GetName(pair.Key)) into same
+               let library = same.Any(one => one.IsHybrid) || same.Key.Name.Contains(KeyUse.TagMarker) ? RedisLibrary.HybridCache
+                   : same.Any(one => one.IsSession) ? RedisLibrary.Session
+                   : RedisLibrary.DistributedCache
+               select new KeyUse(same.Key.Pattern, same.Key.Name, library, same.Any(one => one.IsFilled), same.Any(one => one.IsUpdated)),
+        ];
+    }
+
+    private static string GetText(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key[..Math.Min(key.Length, MaxKeyBytes)]);
+
+    private static bool IsHybrid(ReadOnlySpan<byte> value) => value is [3, 1, ..] && value.Length > HybridLayout.Length;
+
+    private static bool HasData(ReadOnlySpan<byte> value)
+    {
+        // A length below 128 takes one byte. A longer payload isn't a placeholder.
+        if (IsHybrid(value) && value[HybridLayout.Length] is < 128 and var length && length + HybridLayout.Trailer < value.Length)
+        {
+            value = value[^(length + HybridLayout.Trailer)..^HybridLayout.Trailer];
+        }
+
+        return !Placeholder.IsMatch(AppTraffic.GetText(value));
+    }
+
+    private void OnWrite(Entry entry, ReadOnlySpan<byte> value)
+    {
+        // After a tag is removed, HybridCache finds the old entry in Redis, rejects it, and loads the value again.
+        entry.IsHybrid |= IsHybrid(value);
+        var isFill = entry.WasMissing == true || (entry is { WasMissing: false, IsHybrid: true } && _hasRemovedTag);
+        entry.IsFilled |= isFill && HasData(value);
+        entry.IsUpdated |= !isFill && !HasFault;
+    }
+
+    private Entry? Find(string text, string pattern)
+    {
+        if (!_entries.ContainsKey(text) && _entries.Count < MaxKeys.Total && _counts.GetValueOrDefault(pattern) < MaxKeys.PerPattern)
+        {
+            _counts[pattern] = _counts.GetValueOrDefault(pattern) + 1;
+            _entries[text] = new(pattern);
+        }
+
+        return _entries.GetValueOrDefault(text);
+    }
+
+    /// <summary>Holds the history of one key.</summary>
+    internal sealed record Entry(string Pattern)
+    {
+        /// <summary>Gets or sets a value indicating whether the latest read was a miss, or null if the key hasn't been read.</summary>
+        public bool? WasMissing { get; set; }
+
+        public bool IsSession { get; set; }
+
+        public bool IsHybrid { get; set; }
+
+        public bool IsFilled { get; set; }
+
+        public bool IsUpdated { get; set; }
+    }
+}
