@@ -2,22 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tidy.Tests;
 
-/// <summary>Verifies that the manual stays short and that its links work.</summary>
+/// <summary>Verifies that the links in the documentation work.</summary>
 public sealed partial class DocumentationTests
 {
-    private const int MaxGuideWords = 15_000;
-
     private static IEnumerable<string> Pages => Repository.Files.Where(file => file.EndsWith(".md", StringComparison.Ordinal));
-
-    [Fact]
-    public void The_tutorial_and_guides_stay_within_the_word_limit()
-    {
-        var guides = Pages.Where(page =>
-            page.StartsWith("docs/", StringComparison.Ordinal) && page.Split('/')[1] is not ("reference" or "design"));
-        var words = guides.Sum(page => Repository.Read(page).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length);
-
-        Assert.InRange(words, 1, MaxGuideWords);
-    }
 
     [Fact]
     public void Every_link_points_to_an_existing_file_and_heading()

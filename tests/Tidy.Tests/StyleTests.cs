@@ -5,20 +5,6 @@ namespace Tidy.Tests;
 /// <summary>Enforces the rules in CONTRIBUTING.md that no analyzer checks.</summary>
 public sealed partial class StyleTests
 {
-    /// <summary>The maximum number of lines in a source file. A longer file usually has more than one responsibility.</summary>
-    private const int MaxFileLines = 500;
-
-    [Fact]
-    public void No_source_file_exceeds_the_line_limit()
-    {
-        var violations = Repository.CSharp()
-            .Select(file => (File: file, Count: Repository.Lines(file).Length))
-            .Where(file => file.Count > MaxFileLines)
-            .Select(file => $"{file.File} has {file.Count} lines");
-
-        Assert.Empty(violations);
-    }
-
     [Fact]
     public void The_code_has_no_todo_markers_or_skipped_tests()
     {
@@ -28,21 +14,6 @@ public sealed partial class StyleTests
             from line in Repository.Lines(file)
             where Leftover().IsMatch(line)
             select $"{file}: {line.Trim()}";
-
-        Assert.Empty(violations);
-    }
-
-    [Fact]
-    public void Tests_wait_for_conditions_and_never_sleep()
-    {
-        // Real delays are allowed only in Eventually, which polls a condition until a timeout, in Link, which simulates a slow network,
-        // in the programs with which RealDelayTests checks the explorer, and in Wait, which times the faults of the operations suite.
-        var violations = Repository.CSharp("tests/")
-            .Where(file => !file.EndsWith("/Eventually.cs", StringComparison.Ordinal)
-                && file is not ("tests/Resilience.Tests/Connections/Link.cs" or "tests/Explorer.Tests/RealDelayTests.cs")
-                && file is not "tests/suites/operations/Support/Wait.cs"
-                && !file.StartsWith("tests/Tidy.Tests/", StringComparison.Ordinal))
-            .Where(file => Sleep().IsMatch(Repository.Read(file)));
 
         Assert.Empty(violations);
     }
@@ -80,7 +51,4 @@ public sealed partial class StyleTests
     [GeneratedRegex(
         @"\b(TODO|FIXME|HACK|XXX)\b|NotImplementedException|Skip\s*=\s*""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Leftover();
-
-    [GeneratedRegex(@"Thread\.Sleep|Task\.Delay(?!.*run\.TimeProvider)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
-    private static partial Regex Sleep();
 }

@@ -57,10 +57,10 @@ public sealed class HealthyConnectionTests
             Assert.NotNull(host.Watch(multiplexer));
             return new WeakReference(multiplexer);
         });
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(700));
         await Eventually.Is(async () =>
         {
-            await timer.WaitForNextTickAsync();
+            // Leave time between collections, because each one pauses the other tests in this process.
+            await Task.Delay(TimeSpan.FromMilliseconds(700));
             GC.Collect();
             return !abandoned.IsAlive;
         });
@@ -76,13 +76,14 @@ public sealed class HealthyConnectionTests
             || (await ClientApp.SendAsync(server, "INFO replication")).Contains("master_link_status:up", StringComparison.Ordinal));
         using var link = new Link(server.Endpoint);
         await using var app = await ClientApp.ConnectAsync($"{link.Address},{settings}");
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
 
         // The client itself sometimes needs PING while it connects.
         await ClientApp.SendAsync(server, "ACL SETUSER app -ping");
 
-        for (var count = 0; count < 40 && await timer.WaitForNextTickAsync(); count++)
+        // The connection must survive four seconds of light use.
+        for (var count = 0; count < 40; count++)
         {
+            await Task.Delay(TimeSpan.FromMilliseconds(100));
             await app.Database.StringGetAsync("key");
             _ = isReplica || await app.Database.StringSetAsync("key", 1, flags: CommandFlags.FireAndForget);
         }

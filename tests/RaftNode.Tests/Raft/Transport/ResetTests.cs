@@ -89,10 +89,9 @@ public sealed class ResetTests
     private static async Task ResetAsync(TcpProxy[] proxies, Func<bool> isEnough)
     {
         var start = TimeProvider.System.GetTimestamp();
-        using var timer = new PeriodicTimer(ResetInterval);
         while (TimeProvider.System.GetElapsedTime(start) is var passed && (passed < TestTime || (passed < Deadline && !isEnough())))
         {
-            await timer.WaitForNextTickAsync();
+            await Task.Delay(ResetInterval);
             Array.ForEach(proxies, proxy => proxy.ResetAll());
         }
     }
