@@ -17,7 +17,7 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
     {
         ["outage"] = OnProxy(proxy => proxy.Refuse(), FaultSeconds, proxy => proxy.Listen()),
         ["silence"] = OnProxy(proxy => proxy.Silence()),
-        ["latency"] = OnProxy(proxy => proxy.RoundTripSeconds = 2, FaultSeconds, proxy => proxy.RoundTripSeconds = 0),
+        ["latency"] = OnProxy(proxy => proxy.Latency = TimeSpan.FromSeconds(2), FaultSeconds, proxy => proxy.Latency = TimeSpan.Zero),
         ["demotion"] = new(Layout.Replicated, apps => DemoteAsync(apps.Servers)) { RecoveryStart = AddressMoveSeconds },
         ["full-memory"] = new(Layout.Standalone, apps => LimitMemoryAsync(apps.Servers)) { RecoveryStart = FaultSeconds },
         ["sentinel"] = new(Layout.Sentinel, apps => Task.Run(apps.Servers.PausePrimary)),
@@ -33,8 +33,8 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
         ["large-value"] = OnProxy(proxy => proxy.BytesPerSecond = ThrottledBytesPerSecond) with { Request = "large" },
         ["pause"] = new(Layout.Standalone, PauseAppAsync),
         ["starvation"] = Healthy with { Request = "starve" },
-        ["slow-handshake"] = ReconnectWithTls(proxy => proxy.HandshakeSeconds = 3),
-        ["slow-tls-link"] = ReconnectWithTls(proxy => proxy.RoundTripSeconds = 2.4) with { Seconds = 45 },
+        ["slow-handshake"] = ReconnectWithTls(proxy => proxy.HandshakeDelay = TimeSpan.FromSeconds(3)),
+        ["slow-tls-link"] = ReconnectWithTls(proxy => proxy.Latency = TimeSpan.FromSeconds(2.4)) with { Seconds = 45 },
         ["restricted-user"] = Healthy with { Layout = Layout.RestrictedUser },
     };
 
@@ -47,7 +47,7 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
     /// <summary>Gets the path of the request that causes a disturbance, if there is one.</summary>
     public string? Request { get; init; }
 
-    private static Scenario OnProxy(Action<FaultProxy> begin, int seconds = 0, Action<FaultProxy>? end = null)
+    private static Scenario OnProxy(Action<TcpProxy> begin, int seconds = 0, Action<TcpProxy>? end = null)
     {
         return new(Layout.Standalone, InjectAsync) { RecoveryStart = seconds };
 
@@ -59,8 +59,8 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
         }
     }
 
-    private static Scenario ReconnectWithTls(Action<FaultProxy> slowDown) =>
-        OnProxy(slowDown, 0, proxy => proxy.ResetConnections()) with { Layout = Layout.Tls };
+    private static Scenario ReconnectWithTls(Action<TcpProxy> slowDown) =>
+        OnProxy(slowDown, 0, proxy => proxy.ResetAll()) with { Layout = Layout.Tls };
 
     private static async Task DemoteAsync(Servers servers)
     {
@@ -70,7 +70,7 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
         await servers.ExecuteAsync(0, "REPLICAOF", promoted.Host, $"{promoted.Port}");
         await servers.ExecuteAsync(1, "REPLICAOF", "NO", "ONE");
         await move;
-        servers.Proxy.Target = promoted.Port;
+        servers.Proxy.Target = promoted;
     }
 
     private static async Task LimitMemoryAsync(Servers servers)
@@ -82,11 +82,11 @@ internal sealed record Scenario(Layout Layout, Func<Deployment, Task> Inject)
     private static async Task PauseAppAsync(Deployment deployment)
     {
         // The latency ensures that commands are in flight when the process stops.
-        deployment.Servers.Proxy.RoundTripSeconds = 0.1;
+        deployment.Servers.Proxy.Latency = TimeSpan.FromSeconds(0.1);
         await Task.Delay(TimeSpan.FromSeconds(1));
         Signals.Send(deployment.Apps[0].Process.Id, Signals.Stop);
         await Task.Delay(TimeSpan.FromSeconds(4));
         Signals.Send(deployment.Apps[0].Process.Id, Signals.Continue);
-        deployment.Servers.Proxy.RoundTripSeconds = 0;
+        deployment.Servers.Proxy.Latency = TimeSpan.Zero;
     }
 }

@@ -33,10 +33,11 @@ internal sealed class Servers : IAsyncDisposable
     private static readonly TimeSpan FormTimeout = TimeSpan.FromMinutes(2);
 
     private RedisProcess? _paused;
+    private TcpProxy? _proxy;
 
     public List<RedisProcess> Nodes { get; } = [];
 
-    public FaultProxy Proxy { get; } = new();
+    public TcpProxy Proxy => _proxy ?? throw new InvalidOperationException("This layout has no proxy.");
 
     public Certificates Certificates { get; } = new();
 
@@ -61,9 +62,8 @@ internal sealed class Servers : IAsyncDisposable
                 break;
         }
 
-        Proxy.Target = Nodes[0].Endpoint.Port;
-        Proxy.Listen();
-        return $"127.0.0.1:{(layout is Layout.Direct ? Proxy.Target : Proxy.Port)}" + layout switch
+        _proxy = new TcpProxy(Nodes[0].Endpoint);
+        return $"127.0.0.1:{(layout is Layout.Direct ? _proxy.Target : _proxy.Endpoint).Port}" + layout switch
         {
             Layout.Tls => ",ssl=true,sslHost=127.0.0.1,checkCertificateRevocation=false",
             Layout.RestrictedUser => ",user=app,password=bench",
@@ -93,7 +93,11 @@ internal sealed class Servers : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Proxy.Dispose();
+        if (_proxy is not null)
+        {
+            await _proxy.DisposeAsync();
+        }
+
         await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
         Certificates.Dispose();
     }

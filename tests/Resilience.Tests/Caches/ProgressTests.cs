@@ -14,16 +14,16 @@ public sealed class ProgressTests
     public async Task Replies_that_keep_arriving_are_not_a_fault(int reads, int bytes)
     {
         await using var redis = await RedisProcess.StartAsync();
-        using var link = new Link(redis.Endpoint);
+        await using var proxy = new TcpProxy(redis.Endpoint);
         using var app = await CacheApp.StartAsync(
-            $"{link.Address},syncTimeout=60000", options => options.CacheTimeout = TimeSpan.FromSeconds(1.5));
+            $"{proxy.Address},syncTimeout=60000", options => options.CacheTimeout = TimeSpan.FromSeconds(1.5));
         await app.FillAsync(Api.Async, "small");
 
         // Enlarge the value on the server. StackExchange.Redis 2 can drop its connection if another command races with a large write.
         await redis.RunAsync($"EVAL \"redis.call('HSET', KEYS[1], 'data', string.rep('x', {bytes}))\" 1 {CacheApp.Key}");
 
         // The transfer takes four seconds.
-        link.BytesPerSecond = 2_000_000;
+        proxy.BytesPerSecond = 2_000_000;
         var values = await Task.WhenAll(Enumerable.Range(0, reads).Select(_ => app.Cache.GetAsync(CacheApp.Key)));
 
         Assert.All(values, value => Assert.Equal(bytes, value?.Length));

@@ -64,15 +64,15 @@ public sealed class StateTests
     public async Task Undeclared_cache_keys_still_wait_while_direct_commands_fail_fast()
     {
         await using var redis = await RedisProcess.StartAsync();
-        using var link = new Link(redis.Endpoint);
-        using var app = await CacheApp.StartAsync(link.Address, options => options.FailFast = true);
+        await using var proxy = new TcpProxy(redis.Endpoint);
+        using var app = await CacheApp.StartAsync(proxy.Address, options => options.FailFast = true);
         await app.Cache.SetStringAsync("otp:1", "481516");
 
-        link.Rejects = true;
-        link.Reset();
+        proxy.Rejects = true;
+        proxy.ResetAll();
         await Eventually.Is(() => app.Get<IConnectionMultiplexer>().GetDatabase().StringGetAsync("key").IsFaulted);
         var code = app.Cache.GetStringAsync("otp:1");
-        link.Rejects = false;
+        proxy.Rejects = false;
 
         Assert.Equal("481516", await code);
     }

@@ -30,7 +30,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
 
     private static readonly HybridCacheEntryOptions Lookup = new() { Flags = HybridCacheEntryFlags.DisableUnderlyingData };
 
-    private readonly Link _link = new(redis.Endpoint);
+    private readonly TcpProxy _proxy = new(redis.Endpoint);
     private readonly CacheApp[] _apps = new CacheApp[2];
 
     /// <summary>Starts the app. It has the package unless the callback is null.</summary>
@@ -46,12 +46,12 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
     {
         await redis.RejectWritesAsync(fault == Fault.RejectedWrites);
         await redis.RunAsync($"CONFIG SET maxmemory {(fault == Fault.FullMemory ? 1 : 0)}");
-        (_link.Latency, _link.Rejects) = (fault == Fault.Latency ? Latency : TimeSpan.Zero, fault is Fault.Outage or Fault.EmptyRestart);
-        if (_link.Rejects)
+        (_proxy.Latency, _proxy.Rejects) = (fault == Fault.Latency ? Latency : TimeSpan.Zero, fault is Fault.Outage or Fault.EmptyRestart);
+        if (_proxy.Rejects)
         {
             await Eventually.Is(() =>
             {
-                _link.Reset();
+                _proxy.ResetAll();
                 return _apps.All(app => !app.Get<IConnectionMultiplexer>().IsConnected);
             });
         }
@@ -59,7 +59,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
         if (fault == Fault.EmptyRestart)
         {
             await redis.RunAsync("FLUSHALL");
-            _link.Rejects = false;
+            _proxy.Rejects = false;
         }
 
         await Task.WhenAll(_apps.Select(ConnectAsync));
@@ -74,7 +74,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
 
         // Make outcomes independent of timing: commands fail immediately while disconnected, and otherwise don't time out.
         var client = await ConnectionMultiplexer.ConnectAsync(
-            $"{_link.Address},abortConnect=false,connectRetry=1,connectTimeout={(_link.Rejects ? 500 : 30000)},syncTimeout=60000",
+            $"{_proxy.Address},abortConnect=false,connectRetry=1,connectTimeout={(_proxy.Rejects ? 500 : 30000)},syncTimeout=60000",
             options => (options.BacklogPolicy, options.ReconnectRetryPolicy, options.HeartbeatInterval) =
                 (BacklogPolicy.FailFast, new LinearRetry(300), TimeSpan.FromMilliseconds(100)));
         builder.Logging.AddProvider(logs);
@@ -144,7 +144,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
     public async ValueTask DisposeAsync()
     {
         Array.ForEach(_apps, app => app.Dispose());
-        _link.Dispose();
+        await _proxy.DisposeAsync();
         await observer.DisposeAsync();
         await redis.DisposeAsync();
     }
@@ -175,7 +175,7 @@ internal sealed class TwoInstances(RedisProcess redis, ConnectionMultiplexer obs
     private HybridCache Hybrid(int instance) => _apps[instance].Get<HybridCache>();
 
     private Task ConnectAsync(CacheApp app) => Eventually.Is(
-        async () => _link.Rejects || !await app.Get<IConnectionMultiplexer>().GetDatabase().KeyDeleteAsync("absent")
+        async () => _proxy.Rejects || !await app.Get<IConnectionMultiplexer>().GetDatabase().KeyDeleteAsync("absent")
             .ContinueWith(write => write.Exception?.InnerException is RedisConnectionException, TaskScheduler.Default),
         CacheApp.Patient);
 }

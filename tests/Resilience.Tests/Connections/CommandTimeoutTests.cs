@@ -9,11 +9,11 @@ public sealed class CommandTimeoutTests
     public async Task Silence_is_detected_while_transactions_keep_arriving()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address);
         await SendAsync();
 
-        link.Silence();
+        proxy.DropReplies();
 
         await Eventually.Is(() => SendAsync().WaitAsync(TimeSpan.FromMilliseconds(500)), TimeSpan.FromSeconds(30));
 

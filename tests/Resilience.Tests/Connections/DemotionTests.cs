@@ -19,8 +19,8 @@ public sealed class DemotionTests
     {
         await using var server = await RedisProcess.StartAsync();
         await using var replica = await RedisProcess.StartAsync($"replicaof 127.0.0.1 {server.Endpoint.Port}");
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         var writes = new List<Task>();
         var writer = Task.Run(async () =>
@@ -31,12 +31,12 @@ public sealed class DemotionTests
             }
         });
 
-        link.Silence();
+        proxy.DropReplies();
         await app.WritesAsync();
-        link.Target = replica.Endpoint;
-        link.Reset();
+        proxy.Target = replica.Endpoint;
+        proxy.ResetAll();
         await app.LogsAsync("is a replica");
-        link.Target = server.Endpoint;
+        proxy.Target = server.Endpoint;
         await app.WritesAsync();
         timer.Dispose();
         await writer;
@@ -72,14 +72,14 @@ public sealed class DemotionTests
     {
         await using var next = await RedisProcess.StartAsync();
         await using var server = await RedisProcess.StartAsync(config, "user admin on >secret +@all");
-        using var link = new Link(server.Endpoint);
-        await using var older = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var older = await ClientApp.ConnectAsync(proxy.Address, ClientKind.BeforeBuild);
         await using var admin = await ConnectionMultiplexer.ConnectAsync($"{server.Endpoint},user=admin,password=secret,allowAdmin=true");
         await admin.GetServers()[0].ExecuteAsync("REPLICAOF", "127.0.0.1", next.Endpoint.Port);
         await older.LogsAsync("is a replica");
 
-        link.Target = next.Endpoint;
-        await using var newer = await ClientApp.ConnectAsync(link.Address);
+        proxy.Target = next.Endpoint;
+        await using var newer = await ClientApp.ConnectAsync(proxy.Address);
         var channel = RedisChannel.Literal("news");
         await newer.Client.GetSubscriber().SubscribeAsync(channel);
 
@@ -96,15 +96,15 @@ public sealed class DemotionTests
         await using var next = await RedisProcess.StartAsync("repl-diskless-sync-delay 0");
         var demote = $"replicaof 127.0.0.1 {next.Endpoint.Port}";
         await using var server = await RedisProcess.StartAsync(startsDemoted ? [demote] : config);
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address, kind);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address, kind);
         var receives = await app.SubscribeAsync();
-        var accepted = link.Accepted;
+        var accepted = proxy.Accepted;
 
         await ClientApp.SendAsync(server, demote);
         var writing = app.WritesAsync();
-        await Eventually.Is(() => link.Accepted >= accepted + 2);
-        link.Target = next.Endpoint;
+        await Eventually.Is(() => proxy.Accepted >= accepted + 2);
+        proxy.Target = next.Endpoint;
 
         await writing;
 

@@ -23,13 +23,13 @@ public sealed class HealthyConnectionTests
     {
         using var certificates = new Certificates();
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Certificates = certificates });
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync($"{link.Address},ssl=true,checkCertificateRevocation=false",
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{proxy.Address},ssl=true,checkCertificateRevocation=false",
             configure: options => options.TrustIssuer(certificates.AuthorityFile));
         await app.WritesAsync();
 
-        link.HandshakeDelay = TimeSpan.FromSeconds(2.4);
-        link.Reset();
+        proxy.HandshakeDelay = TimeSpan.FromSeconds(2.4);
+        proxy.ResetAll();
         await Eventually.Is(() => !app.Client.IsConnected);
 
         await app.WritesAsync();
@@ -74,8 +74,8 @@ public sealed class HealthyConnectionTests
         // Wait for the initial synchronization. Without INFO, the client can mistake a replica that is loading for a primary.
         await Eventually.Is(async () => !isReplica
             || (await ClientApp.SendAsync(server, "INFO replication")).Contains("master_link_status:up", StringComparison.Ordinal));
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync($"{link.Address},{settings}");
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{proxy.Address},{settings}");
 
         // The client itself sometimes needs PING while it connects.
         await ClientApp.SendAsync(server, "ACL SETUSER app -ping");

@@ -26,8 +26,8 @@ public sealed class SilenceTests
     public async Task Silence_is_logged_and_counted_once_and_its_probes_are_not_traced()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address + ",user=default,password=secret");
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address + ",user=default,password=secret");
         var (reasons, spans) = (new ConcurrentQueue<object?>(), new ConcurrentQueue<Activity>());
         using var meters = new MeterListener();
         meters.SetMeasurementEventCallback<long>((_, _, tags, _) => reasons.Enqueue(tags[0].Value));
@@ -41,14 +41,14 @@ public sealed class SilenceTests
         ActivitySource.AddActivityListener(traces);
         await app.WritesAsync();
 
-        link.Silence();
+        proxy.DropReplies();
         await app.LogsAsync("recovered");
 
         Assert.Single(app.Messages, message => message.Contains("unresponsive", StringComparison.Ordinal));
         Assert.DoesNotContain("secret", string.Concat(app.Messages), StringComparison.Ordinal);
         Assert.Equal(["silence"], reasons);
         app.Host.Dispose();
-        var own = spans.Where(span => span.Recorded && span.TagObjects.Any(tag => link.Address == $"127.0.0.1:{tag.Value}")).ToArray();
+        var own = spans.Where(span => span.Recorded && span.TagObjects.Any(tag => proxy.Address == $"127.0.0.1:{tag.Value}")).ToArray();
         Assert.Contains(own, span => span.DisplayName == "SET");
         Assert.DoesNotContain(own, span => span.DisplayName == "PING");
     }
@@ -57,10 +57,10 @@ public sealed class SilenceTests
     public async Task A_silent_multiplexer_does_not_affect_another_for_the_same_endpoint()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var silent = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
-        link.Silence();
-        await using var healthy = await ClientApp.ConnectAsync(link.Address, ClientKind.BeforeBuild);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var silent = await ClientApp.ConnectAsync(proxy.Address, ClientKind.BeforeBuild);
+        proxy.DropReplies();
+        await using var healthy = await ClientApp.ConnectAsync(proxy.Address, ClientKind.BeforeBuild);
 
         var recovery = silent.WritesAsync();
         while (!recovery.IsCompleted)
@@ -75,11 +75,11 @@ public sealed class SilenceTests
     private static async Task RecoverAsync(ClientKind kind, string settings, Action<ConfigurationOptions>? configure = null)
     {
         await using var server = await RedisProcess.StartAsync("user app on >token ~* &* +@all");
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync($"{link.Address},{settings}", kind, configure);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{proxy.Address},{settings}", kind, configure);
         var receives = await app.SubscribeAsync();
 
-        link.Silence();
+        proxy.DropReplies();
 
         await Task.WhenAll(app.WritesAsync(), receives());
         Assert.Equal(configure is null ? "default" : "app", (string?)await app.Database.ExecuteAsync("ACL", "WHOAMI"));

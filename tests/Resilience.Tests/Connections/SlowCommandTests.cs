@@ -17,12 +17,12 @@ public sealed class SlowCommandTests
     public async Task A_large_reply_that_is_still_arriving_keeps_its_connection()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address + ",allowAdmin=true");
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address + ",allowAdmin=true");
         await app.Database.StringSetRangeAsync("large", 20_000_000, "x");
         var id = (long)await app.Database.ExecuteAsync("CLIENT", "ID");
 
-        link.BytesPerSecond = 3_000_000;
+        proxy.BytesPerSecond = 3_000_000;
         await Assert.ThrowsAsync<RedisTimeoutException>(() => app.Database.StringGetAsync("large"));
         await app.WritesAsync();
 
@@ -33,11 +33,11 @@ public sealed class SlowCommandTests
     public async Task A_server_that_stalls_for_longer_than_the_timeout_keeps_its_connection()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address);
 
         server.Pause();
-        await WaitForAddressChecksAsync(link, count: 3);
+        await WaitForAddressChecksAsync(proxy, count: 3);
         server.Resume();
         await app.WritesAsync();
 
@@ -48,12 +48,12 @@ public sealed class SlowCommandTests
     public async Task Writes_that_wait_for_a_paused_server_are_not_discarded()
     {
         await using var server = await RedisProcess.StartAsync();
-        using var link = new Link(server.Endpoint);
-        await using var app = await ClientApp.ConnectAsync(link.Address);
+        await using var proxy = new TcpProxy(server.Endpoint);
+        await using var app = await ClientApp.ConnectAsync(proxy.Address);
         await using var admin = await ConnectionMultiplexer.ConnectAsync($"{server.Endpoint},allowAdmin=true");
 
         await admin.GetDatabase().ExecuteAsync("CLIENT", "PAUSE", 60_000, "WRITE");
-        await Task.WhenAny(Task.WhenAll(app.Database.StringSetAsync("late", 1), WaitForAddressChecksAsync(link, count: 2)));
+        await Task.WhenAny(Task.WhenAll(app.Database.StringSetAsync("late", 1), WaitForAddressChecksAsync(proxy, count: 2)));
         await admin.GetDatabase().ExecuteAsync("CLIENT", "UNPAUSE");
         await app.WritesAsync();
 
@@ -61,10 +61,10 @@ public sealed class SlowCommandTests
     }
 
     /// <summary>Waits until the watchdog has started a number of checks. Each opens as many connections as the app has.</summary>
-    private static Task WaitForAddressChecksAsync(Link link, int count)
+    private static Task WaitForAddressChecksAsync(TcpProxy proxy, int count)
     {
-        var connections = link.Accepted;
-        return Eventually.Is(() => link.Accepted > connections * count, TimeSpan.FromSeconds(30));
+        var connections = proxy.Accepted;
+        return Eventually.Is(() => proxy.Accepted > connections * count, TimeSpan.FromSeconds(30));
     }
 
     // To the client, a blocking command looks the same as a long script, but it uses no CPU.

@@ -1,48 +1,84 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Threading.Channels;
 using RedisLib;
 
 namespace TestServers;
 
-/// <summary>A TCP proxy on a free loopback port, with hooks that let a test intercept or break its connections.</summary>
+/// <summary>A TCP proxy on a free loopback port that can intercept, delay, throttle, silence, reset, and refuse connections.</summary>
 public sealed class TcpProxy : IAsyncDisposable
 {
     private const int BufferBytes = 64 * 1024;
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    /// <summary>The number of delayed chunks in each direction, which is more than any test or benchmark has in flight.</summary>
+    private const int MaxChunks = 4096;
+
+    private readonly TcpListener _listener;
     private readonly CancellationTokenSource _cut = new();
     private readonly ConcurrentDictionary<Socket, Socket> _serversByClient = new();
-    private readonly Task _serving;
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private Task _serving = Task.CompletedTask;
     private Trigger? _trigger;
+    private int _accepted;
+
+    // Connections are numbered from 1 as they're accepted. Those up to these numbers lose their requests or their replies.
+    private volatile int _dropsRequestsThrough;
+    private volatile int _dropsRepliesThrough;
 
     /// <summary>Starts listening.</summary>
     public TcpProxy(RedisEndpoint target)
     {
         Target = target;
-        _listener.Start();
-        Endpoint = new RedisEndpoint("127.0.0.1", ((IPEndPoint)_listener.LocalEndpoint).Port);
-        _serving = ServeAsync(_cut.Token);
+        Endpoint = new RedisEndpoint("127.0.0.1", FreePorts.Next());
+        _listener = new TcpListener(IPAddress.Loopback, Endpoint.Port);
+        Listen();
     }
 
     /// <summary>Gets the endpoint that the proxy listens on.</summary>
     public RedisEndpoint Endpoint { get; }
 
+    /// <summary>Gets <see cref="Endpoint"/> as the start of a connection string.</summary>
+    public string Address => Endpoint.ToString();
+
     /// <summary>Gets or sets the server that new connections are forwarded to. Existing connections keep their server.</summary>
     public RedisEndpoint Target { get; set; }
+
+    /// <summary>Gets the number of connections that the proxy has accepted.</summary>
+    public int Accepted => Volatile.Read(ref _accepted);
+
+    /// <summary>Gets or sets a value indicating whether new connections are closed as soon as they're accepted.</summary>
+    public bool Rejects { get; set; }
+
+    /// <summary>Gets or sets the time that a new connection waits before it's forwarded.</summary>
+    public TimeSpan HandshakeDelay { get; set; }
+
+    /// <summary>Gets or sets the added round-trip time. Half of it applies in each direction.</summary>
+    public TimeSpan Latency { get; set; }
+
+    /// <summary>Gets or sets the transfer rate of each connection in each direction.</summary>
+    public double BytesPerSecond { get; set; } = double.PositiveInfinity;
 
     /// <summary>Gets a function that reads the start of each connection. It returns the bytes to forward, or null to close it.</summary>
     public Func<Stream, CancellationToken, Task<byte[]?>> Admit { get; init; } = static (_, _) => Task.FromResult<byte[]?>([]);
 
     /// <summary>Gets a function that rewrites the server's replies, which are passed as Latin-1 text.</summary>
-    public Func<string, string> EditReply { get; init; } = static bytes => bytes;
+    public Func<string, string>? EditReply { get; init; }
 
     /// <summary>
     /// Runs an action once, either just before the server receives the next request that contains the specified text, or just after the
     /// server replies to it.
     /// </summary>
     public void Arm(string request, bool afterReply, Func<Task> action) => _trigger = new Trigger(request, afterReply, action);
+
+    /// <summary>Drops the replies on the open connections. Requests still arrive, so a repeated write would be visible.</summary>
+    /// <param name="newConnections">Whether later connections lose their replies too, until the next call.</param>
+    public void DropReplies(bool newConnections = false) => _dropsRepliesThrough = newConnections ? int.MaxValue : Accepted;
+
+    /// <summary>Drops all further traffic on the open connections, without closing them. New connections work.</summary>
+    public void Silence() => _dropsRequestsThrough = _dropsRepliesThrough = Accepted;
 
     /// <summary>Resets all open connections. The proxy still accepts new ones.</summary>
     public void ResetAll()
@@ -55,8 +91,28 @@ public sealed class TcpProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all connections and stops listening.</summary>
-    public Task CutAsync() => _cut.CancelAsync();
+    /// <summary>Resets all open connections, and refuses new ones until <see cref="Listen"/> is called.</summary>
+    public void Refuse()
+    {
+        _listener.Stop();
+        ResetAll();
+    }
+
+    /// <summary>Accepts connections again after <see cref="Refuse"/>.</summary>
+    public void Listen()
+    {
+        _listener.Start();
+
+        // Stay off the test's synchronization context, whose few threads a test can block.
+        _serving = Task.WhenAll(_serving, Task.Run(() => ServeAsync(_cut.Token)));
+    }
+
+    /// <summary>Closes all connections and stops listening permanently.</summary>
+    public async Task CutAsync()
+    {
+        await _cut.CancelAsync();
+        _listener.Stop();
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -77,11 +133,9 @@ public sealed class TcpProxy : IAsyncDisposable
                 connections.Add(ForwardAsync(await _listener.AcceptSocketAsync(cut), cut));
             }
         }
-        catch (OperationCanceledException)
+        catch (Exception exception) when (exception is OperationCanceledException or SocketException or InvalidOperationException)
         {
-            _listener.Stop();
-
-            // A connection fails when either side closes it, or when the proxy resets or cuts it.
+            // The listener has stopped. A connection fails when either side closes it, or when the proxy resets or cuts it.
             await Task.WhenAll(connections).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -89,22 +143,39 @@ public sealed class TcpProxy : IAsyncDisposable
     private async Task ForwardAsync(Socket accepted, CancellationToken cut)
     {
         using Socket client = accepted, server = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        await using var incoming = new NetworkStream(client);
-        if (await Admit(incoming, cut) is not { } start)
-        {
-            return;
-        }
-
-        await server.ConnectAsync(Target.Host, Target.Port, cut);
-        await server.SendAsync(start, cut);
-        Func<Task>? pending = null;
+        var number = Interlocked.Increment(ref _accepted);
         _serversByClient[client] = server;
-        await Task.WhenAny(CopyAsync(client, server, OnRequestAsync, cut), CopyAsync(server, client, OnReplyAsync, cut));
-        _serversByClient.TryRemove(client, out _);
-
-        async Task<string?> OnRequestAsync(string bytes)
+        try
         {
-            if (_trigger is { } trigger && bytes.Contains(trigger.Request, StringComparison.Ordinal))
+            client.NoDelay = true;
+            await using var incoming = new NetworkStream(client);
+            if (Rejects || await Admit(incoming, cut) is not { } start)
+            {
+                return;
+            }
+
+            await Task.Delay(HandshakeDelay, cut);
+            await server.ConnectAsync(Target.Host, Target.Port, cut);
+            await server.SendAsync(start, cut);
+            await RelayAsync(client, server, number, cut);
+        }
+        finally
+        {
+            _serversByClient.TryRemove(client, out _);
+        }
+    }
+
+    /// <summary>Copies both directions of a connection until either one ends.</summary>
+    private async Task RelayAsync(Socket client, Socket server, int number, CancellationToken cut)
+    {
+        Func<Task>? pending = null;
+        await Task.WhenAny(
+            CopyAsync(client, server, OnRequestAsync, isDropped: () => number <= _dropsRequestsThrough, cut),
+            CopyAsync(server, client, OnReplyAsync, isDropped: () => number <= _dropsRepliesThrough, cut));
+
+        async Task<byte[]?> OnRequestAsync(byte[] bytes)
+        {
+            if (_trigger is { } trigger && Encoding.Latin1.GetString(bytes).Contains(trigger.Request, StringComparison.Ordinal))
             {
                 _trigger = null;
                 pending = trigger.AfterReply ? trigger.Action : null;
@@ -114,24 +185,49 @@ public sealed class TcpProxy : IAsyncDisposable
             return bytes;
         }
 
-        async Task<string?> OnReplyAsync(string bytes)
+        async Task<byte[]?> OnReplyAsync(byte[] bytes)
         {
-            var action = Interlocked.Exchange(ref pending, null);
-            await (action?.Invoke() ?? Task.CompletedTask);
+            if (Interlocked.Exchange(ref pending, null) is { } action)
+            {
+                await action();
 
-            // Drop the reply if the action killed the server.
-            return action is not null && server.Poll(0, SelectMode.SelectRead) ? null : EditReply(bytes);
+                // Drop the reply if the action killed the server.
+                if (server.Poll(0, SelectMode.SelectRead))
+                {
+                    return null;
+                }
+            }
+
+            return EditReply is null ? bytes : Encoding.Latin1.GetBytes(EditReply(Encoding.Latin1.GetString(bytes)));
         }
     }
 
     /// <summary>Copies bytes until the source closes or <paramref name="intercept"/> returns null.</summary>
-    private static async Task CopyAsync(Socket from, Socket to, Func<string, Task<string?>> intercept, CancellationToken cut)
+    private async Task CopyAsync(Socket from, Socket to, Func<byte[], Task<byte[]?>> intercept, Func<bool> isDropped, CancellationToken cut)
     {
-        var buffer = new byte[BufferBytes];
-        while (await from.ReceiveAsync(buffer, cut) is > 0 and var count
-            && await intercept(Encoding.Latin1.GetString(buffer, 0, count)) is { } bytes)
+        // Chunks wait in a queue, so that the latency of one chunk doesn't add to that of the next.
+        var chunks = Channel.CreateBounded<(TimeSpan Due, byte[] Bytes)>(MaxChunks);
+        _ = ReceiveAsync().ContinueWith(_ => chunks.Writer.Complete(), TaskScheduler.Default);
+        await foreach (var (due, bytes) in chunks.Reader.ReadAllAsync(cut))
         {
-            await to.SendAsync(Encoding.Latin1.GetBytes(bytes), cut);
+            var remaining = due - _clock.Elapsed;
+            await Task.Delay(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, cut);
+            if (!isDropped())
+            {
+                await to.SendAsync(bytes, cut);
+            }
+        }
+
+        async Task ReceiveAsync()
+        {
+            var buffer = new byte[BufferBytes];
+            var due = TimeSpan.Zero;
+            while (await from.ReceiveAsync(buffer, cut) is > 0 and var count && await intercept(buffer[..count]) is { } bytes)
+            {
+                var arrival = _clock.Elapsed + (Latency / 2);
+                due = (arrival > due ? arrival : due) + TimeSpan.FromSeconds(count / BytesPerSecond);
+                await chunks.Writer.WriteAsync((due, bytes), cut);
+            }
         }
     }
 
