@@ -35,24 +35,54 @@ public sealed class BrowserJourneyTests(ITestOutputHelper output)
         IDistributedApplicationBuilder builder, IResourceBuilder<RedisResource> cache, IResourceBuilder<ProjectResource> web)
     {
         // The documented journey begins here.
-        var launch = new BrowserTypeLaunchOptions { ExecutablePath = builder.Configuration["BrowserPath"] };
-        var (turns, hasCircuit, page) = (new ConcurrencyLimiter(new() { PermitLimit = 1, QueueLimit = 100 }), false, default(IPage));
+        IPage? page = null;
+        var isConnected = false;
+
+        // The drill calls Traffic every second, even if the previous call is still running. The calls share one tab, so they take turns.
+        var turns = new ConcurrencyLimiter(new() { PermitLimit = 1, QueueLimit = 100 });
+
         cache.WithDrill(drill => drill.Traffic = async token =>
         {
-            using var turn = await turns.AcquireAsync(1, token); // Calls overlap, but share one tab.
-            page ??= await (await (await Playwright.CreateAsync()).Chromium.LaunchAsync(launch)).NewPageAsync();
-            page.SetDefaultTimeout(8000);
-            await (hasCircuit ? Task.CompletedTask : page.GotoAsync($"{web.GetEndpoint("http").Url}/likes"));
-            hasCircuit = false; // If a step fails, the next call reloads the page.
+            using var turn = await turns.AcquireAsync(1, token);
+            page ??= await OpenBrowserAsync();
+            if (!isConnected)
+            {
+                await page.GotoAsync($"{web.GetEndpoint("http").Url}/likes");
+            }
 
-            // A prerendered button ignores clicks until Blazor has attached its handler.
-            await page.WaitForFunctionAsync("/_blazorEvents/.test(Object.keys(document.querySelector('#like') ?? {}))");
-            var before = await page.Locator("#count").InnerTextAsync();
-            await page.Locator("#like").ClickAsync();
-            var error = page.Locator("#blazor-error-ui:visible");
-            await page.Locator($"#count:not(:text-is('{before}')):visible").Or(error).WaitForAsync();
-            hasCircuit = await error.CountAsync() == 0 ? true : throw new InvalidOperationException("The circuit failed.");
+            // If the click throws, the next call reloads the page, as a user would.
+            isConnected = false;
+            await ClickLikeAsync(page);
+            isConnected = true;
         });
+
+        async Task<IPage> OpenBrowserAsync()
+        {
+            var playwright = await Playwright.CreateAsync();
+            var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = builder.Configuration["BrowserPath"] });
+            var tab = await browser.NewPageAsync();
+
+            // Fail before the drill's own timeout of 10 seconds.
+            tab.SetDefaultTimeout(8000);
+            return tab;
+        }
+
+        static async Task ClickLikeAsync(IPage tab)
+        {
+            // A prerendered button ignores clicks until Blazor has attached its handler.
+            await tab.WaitForFunctionAsync("/_blazorEvents/.test(Object.keys(document.querySelector('#like') ?? {}))");
+            var before = await tab.Locator("#count").InnerTextAsync();
+            await tab.Locator("#like").ClickAsync();
+
+            // Wait until the count changes or Blazor shows its error bar.
+            var newCount = tab.Locator($"#count:not(:text-is('{before}')):visible");
+            var errorBar = tab.Locator("#blazor-error-ui:visible");
+            await newCount.Or(errorBar).WaitForAsync();
+            if (await errorBar.CountAsync() > 0)
+            {
+                throw new InvalidOperationException("The circuit failed.");
+            }
+        }
         // The documented journey ends here.
         return () => page?.Context.Browser!.CloseAsync() ?? Task.CompletedTask;
     }

@@ -156,9 +156,8 @@ public sealed class PeerTransportTests
         using var one = new TransportNode(1, change: WithShortIdleTimeout);
         using var two = new TransportNode(2, change: WithShortIdleTimeout);
         await TransportNodes.ConnectAllAsync(one, two);
-        var start = TimeProvider.System.GetTimestamp();
 
-        await Eventually.Is(() => TimeProvider.System.GetElapsedTime(start) > TimeSpan.FromSeconds(2));
+        await Task.Delay(TimeSpan.FromSeconds(2));
 
         Assert.Equal(0, one.GetStatistics(2)!.Errors);
         Assert.Equal(2, one.GetStatistics(2)!.Connects);
