@@ -6,7 +6,7 @@ internal sealed record BenchSettings(string Measure)
 {
     public const string Usage =
         "RaftNode.Bench throughput|group|failing-follower|long-value|migration|memory|expiry|snapshot|loading|connections"
-        + "|starting|tests|log|tls|peak-memory|soak"
+        + "|starting|tests|tls|peak-memory|soak"
         + " [--rounds N] [--shorten N] [--setting LINE]"
         + " [--only TEST|PROGRAM] [--aof everysec|always] [--against FOLDER] [--members N] [--megabytes N]";
 

@@ -22,7 +22,6 @@ try
         "starting" => StartupTime.RunAsync(settings),
         "tests" => ServerPerTest.RunAsync(settings),
         "tls" => TlsCost.RunAsync(settings),
-        "log" => LogSpeed.RunAsync(settings),
         _ => throw new FormatException(BenchSettings.Usage),
     });
     return 0;

@@ -6,8 +6,8 @@ using TestServers;
 namespace RaftNode.Bench.Groups;
 
 /// <summary>
-/// Compares the throughput of a local Raft group with a single redis-server using <c>appendfsync always</c> and a three-node etcd cluster.
-/// All of them fsync every write, and their runs are interleaved.
+/// Compares the throughput of a local Raft group with a single redis-server using <c>appendfsync always</c>.
+/// Both fsync every write, and their runs are interleaved.
 /// </summary>
 internal static class GroupThroughput
 {
@@ -19,12 +19,12 @@ internal static class GroupThroughput
 
     private static readonly Load[] Loads =
     [
-        new(Set, 1, 1, 3_000) { EtcdRequests = 1_500 },
-        new(Set, 50, 1, 60_000) { Target = 0.8, EtcdRequests = 12_000, EtcdTarget = 5 },
-        new(Set, 200, 1, 80_000) { EtcdRequests = 12_000 },
+        new(Set, 1, 1, 3_000),
+        new(Set, 50, 1, 60_000) { Target = 0.8 },
+        new(Set, 200, 1, 80_000),
         new(Set, 50, 16, 300_000),
         new(Set, 200, 16, 400_000) { Target = 0.6 },
-        new(Get, 50, 1, 80_000) { Target = 0.9, EtcdRequests = 12_000, EtcdTarget = 8 },
+        new(Get, 50, 1, 80_000) { Target = 0.9 },
         new(Get, 50, 16, 500_000) { Target = 0.6 },
     ];
 
@@ -35,46 +35,32 @@ internal static class GroupThroughput
         await using var other = settings.Against is { } build ? await FormAsync(build) : null;
         await using var redis = other is null ? await ServerUnderTest.StartRedisAsync("appendonly yes", "appendfsync always") : null;
         var peer = other is null ? redis!.Endpoint : (await other.LeaderAsync()).Endpoint;
-        var etcd = other is null ? await EtcdGroup.StartAsync() : null;
-        Console.WriteLine($"{settings.Rounds} rounds, {Environment.ProcessorCount} processors, {settings.Members} nodes on one disk; "
-            + $"etcd {(etcd is null ? "skipped" : "3 nodes, built-in gRPC client")}");
+        Console.WriteLine($"{settings.Rounds} rounds, {Environment.ProcessorCount} processors, {settings.Members} nodes on one disk");
         if (other is not null)
         {
             Console.WriteLine($"Baseline instead of redis-server: three nodes from {settings.Against}");
         }
 
-        Console.WriteLine("test  -c   -P  group/s   p50    p99 | always/s   p50    p99  ratio   min   max  goal  p50 ratio |"
-            + "  etcd/s   p50    p99  ratio  goal");
+        Console.WriteLine("test  -c   -P  group/s   p50    p99 | always/s   p50    p99  ratio   min   max  goal  p50 ratio");
         foreach (var load in Loads.Where(load => settings.Only is null || load.Test == settings.Only))
         {
-            await CompareAsync(group, leader, other, peer, etcd, load, settings.Rounds);
-        }
-
-        if (etcd is not null)
-        {
-            await etcd.DisposeAsync();
+            await CompareAsync(group, leader, other, peer, load, settings.Rounds);
         }
     }
 
     private static async Task CompareAsync(
-        RaftGroupServers group, RaftNodeProcess leader, RaftGroupServers? other, RedisEndpoint peer, EtcdGroup? etcd, Load load, int rounds)
+        RaftGroupServers group, RaftNodeProcess leader, RaftGroupServers? other, RedisEndpoint peer, Load load, int rounds)
     {
         var benchmark = new BenchmarkLoad(load.Test, load.Clients, load.Pipeline, 3, load.Requests);
         await RedisBenchmark.RunAsync(leader.Endpoint, benchmark);
         await RedisBenchmark.RunAsync(peer, benchmark);
         List<Measured> ours = [];
         List<Measured> redis = [];
-        List<Measured> theirs = [];
         var (before, beforeOther) = (ProcessorTime(group), ProcessorTime(other));
         for (var round = 0; round < rounds; round++)
         {
             ours.Add(Of(await RedisBenchmark.RunAsync(leader.Endpoint, benchmark)));
             redis.Add(Of(await RedisBenchmark.RunAsync(peer, benchmark)));
-            if (etcd is not null && load.EtcdRequests > 0)
-            {
-                var (requests, p50, p99) = await EtcdLoad.RunAsync(etcd.LeaderPort, load.Test == Set, load.Clients, load.EtcdRequests);
-                theirs.Add(new Measured(requests, p50, p99));
-            }
         }
 
         var requestsInAll = (double)rounds * load.Requests;
@@ -84,10 +70,7 @@ internal static class GroupThroughput
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"{load.Test,-4}{load.Clients,4}{load.Pipeline,5}{Text(ours)} | {Text(redis)}"
             + $"{Stats.Median(ratios),7:F2}{ratios[0],6:F2}{ratios[^1],6:F2}{Target(load.Target),6}"
-            + $"{Stats.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2} |"
-            + $"{(theirs.Count == 0 ? "" : Text(theirs)
-                + $"{Stats.Median(ours.Zip(theirs, (our, other) => our.RequestsPerSecond / other.RequestsPerSecond)),7:F1}"
-                + $"{Target(load.EtcdTarget),6}")}"
+            + $"{Stats.Median(ours.Zip(redis, (our, their) => our.P50Milliseconds / their.P50Milliseconds)),11:F2}"
             + $"   {microseconds:F1} µs CPU per request, all nodes"
             + $"{(other is null ? "" : $"; {microsecondsOfOther:F1} µs for the baseline")}"));
     }
@@ -138,13 +121,5 @@ internal static class GroupThroughput
     {
         /// <summary>Gets the target throughput ratio relative to redis-server.</summary>
         public double? Target { get; init; }
-
-        /// <summary>
-        /// Gets the number of requests to send to etcd. The value is 0 for pipelined workloads, which etcd doesn't support.
-        /// </summary>
-        public int EtcdRequests { get; init; }
-
-        /// <summary>Gets the target throughput ratio relative to etcd.</summary>
-        public double? EtcdTarget { get; init; }
     }
 }

@@ -8,14 +8,14 @@ cd "$(dirname "$0")"
 . ../../../scripts/prerequisites.sh
 
 status=0
-check() { dotnet "$repository/bench/Handovers/bin/Release/net10.0/Handovers.dll" "$@" || status=1; }
+check() { dotnet "$repository/tests/suites/libraries/Handovers/bin/Release/net10.0/Handovers.dll" "$@" || status=1; }
 
 need_dotnet
-build "$repository/bench/Handovers"
+build "$repository/tests/suites/libraries/Handovers"
 check "$@"
 [ $# -eq 0 ] || exit $status
 
-STACKEXCHANGE_VERSION=3.4.35 build "$repository/bench/Handovers"
+STACKEXCHANGE_VERSION=3.4.35 build "$repository/tests/suites/libraries/Handovers"
 check
 check maintNotifications=Enabled
 

@@ -1,4 +1,4 @@
-// A load generator for bench/Handovers/Loads.cs. The argument selects the client: ioredis or redis.
+// A load generator for ../Handovers/Loads.cs. The argument selects the client: ioredis or redis.
 import { createRequire } from 'node:module'
 
 const require = createRequire(import.meta.url)

@@ -1,4 +1,4 @@
-"""A redis-py 7+ load generator for bench/Handovers/Loads.cs. Sends one request at a time, up to 1,000 per second."""
+"""A redis-py 7+ load generator for ../Handovers/Loads.cs. Sends one request at a time, up to 1,000 per second."""
 import os
 import select
 import sys
