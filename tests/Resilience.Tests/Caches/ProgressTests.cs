@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Caching.Distributed;
 using RedisLib.Administration;
-using Resilience.Tests.Connections;
 using StackExchange.Redis;
 using TestServers;
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Resilience.Caches;
-using Resilience.Tests.Connections;
 using StackExchange.Redis;
 using TestServers;
 

@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Resilience;
-using Resilience.Tests.Connections;
 using StackExchange.Redis;
 using TestServers;
 
