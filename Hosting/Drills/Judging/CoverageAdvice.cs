@@ -104,6 +104,12 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             yield return step;
         }
 
+        if (isShort && facts.Requests.FirstOrDefault(one => one is { Kind: ReachKind.Fails, Status: "400" or "404" or "422" }) is { } rejected)
+        {
+            yield return $"{rejected.Label} returns {rejected.Status}. List it with the values that it needs, as in --requests "
+                + $"\"{rejected.App}:/products/1?api-version=1.0\". If it needs data, create that with an earlier request in {file}.";
+        }
+
         if (facts.Has(ReachKind.NeedsLogin))
         {
             yield return $"In {file}, put the request that signs in before those that need a login, and pass it with --requests. "

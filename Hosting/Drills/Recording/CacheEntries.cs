@@ -46,14 +46,16 @@ internal sealed partial class CacheEntries
             return null;
         }
 
+        // The session middleware either refreshes its key, with a read that omits the data field, or writes version 2 of its format.
+        var isRefresh = arguments.Remaining == 1;
+        var value = arguments.After(4);
+        entry.IsSession |= (isRefresh || value is [2, ..]) && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
         if (command == "HMGET")
         {
-            // The session middleware refreshes its key in each request, with a read that omits the data field.
-            entry.IsSession |= arguments.Remaining == 1 && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
             return entry;
         }
 
-        OnWrite(entry, value: arguments.After(4));
+        OnWrite(entry, value);
         _hasRemovedTag |= pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal);
         return null;
     }
