@@ -14,6 +14,7 @@ public sealed partial class HostingLayerTests
         ("DrillOptions", "Hosting/Drills/Requests"),
         ("DrillOptions", "Hosting/Drills/Judging"),
         ("DrillScenario", "Hosting/Drills/Scenarios"),
+        ("DrillReport", "Hosting/Drills/Advice"),
         ("DrillReport", "Hosting/Drills/Reports"),
     ];
 

@@ -56,7 +56,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
         }
 
         string?[] steps =
-            [needsPackage ? ResilienceFix.GetSetup(app.Profile) : null, "Paste this code right after the builder is created.", .. _notes];
+            [needsPackage ? ResilienceFix.GetSetup(app.Profile) : null, .. _notes, "Paste this right after CreateBuilder:"];
         return new(app.Name, [.. steps.OfType<string>()], string.Join('\n', code), _limits);
     }
 
@@ -76,7 +76,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
     /// <summary>Returns the options of the resilience package for the keys of HybridCache and IDistributedCache.</summary>
     private List<string> GetOptions(Dependency[] waits)
     {
-        // Once one cache fails open, a request also reaches the keys behind it. Reading a tag needs no declaration.
+        // Reading a tag needs no declaration.
         var undeclared = waits.Where(one => one.IsWrite || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
             .Where(key => !RequestDependencies.IsDeclared(app.Profile, key)).ToList();
         var found = undeclared.Select(_prefixes.Find).OfType<string>().Distinct().ToList();
@@ -89,7 +89,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
         ];
         if (options.Count > 0)
         {
-            _notes.Add("The app filled these keys after a miss. Confirm that it can load every key with such a prefix again.");
+            _notes.Add("The drill saw the app fill these keys after a miss. Confirm that it can load all such keys again.");
             _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["If a prefix starts with InstanceName, remove that part."]);
         }
 
@@ -123,7 +123,8 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
             return null;
         }
 
-        _notes.Add("FusionCache then treats a slow Redis as a miss. Confirm that the app can load all of its entries again.");
+        _notes.Add("This makes FusionCache treat a slow Redis as a miss, and write in the background. "
+            + "Confirm that the app can load all of its entries again.");
         return FusionCacheCode;
     }
 

@@ -67,7 +67,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 /// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
 internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
 {
-    public string Text => string.Join(' ', [$"In {App}:", .. Steps, .. Limits]);
+    public string Text => string.Join(' ', [$"In {App}:", .. Limits, .. Steps]);
 
     /// <summary>Returns the text, followed by a blank line and the code if there is any.</summary>
     public override string ToString() => $"{Text}\n\n{Code}".TrimEnd();

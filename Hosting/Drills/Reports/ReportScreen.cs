@@ -91,7 +91,8 @@ internal sealed class ReportScreen(DrillReport report, int width)
         var undecided = report.Results.FirstOrDefault(one => one is { Outcome: DrillOutcome.Inconclusive, IsUncovered: false, IsAccepted: false });
         if (report.Advice.Fixes.Any(fix => fix.Code is not null))
         {
-            return "Apply the fix, and check it with --scenarios outage,slow-redis --max-errors 1% --max-latency 1s";
+            return "Apply the fix, and run the drill again with these options:\n"
+                + "--scenarios outage,slow-redis --max-errors 1% --max-latency 1s";
         }
 
         return report.Outcome == DrillOutcome.Inconclusive && ReportGrid.HasResults(report) && undecided is not null
