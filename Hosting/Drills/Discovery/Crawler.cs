@@ -9,9 +9,12 @@ internal sealed class Crawler(Site site, TimeProvider time)
 
     private const int MaxSuggestions = 50;
 
-    /// <summary>The timeouts of requests. Aspire's proxy holds the first one while the app starts, and the home page is cold.</summary>
-    private static readonly (TimeSpan First, TimeSpan Home, TimeSpan Other) Timeout =
-        (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(8));
+    /// <summary>
+    /// The timeouts of requests. Aspire's proxy holds the first one while the app starts. OpenAPI documents, the home page, and retries
+    /// may meet a cold app. Other URLs have less time, because the response of an event stream never ends.
+    /// </summary>
+    private static readonly (TimeSpan First, TimeSpan Cold, TimeSpan Other) Timeout =
+        (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(8));
 
     /// <summary>How long and how often the first request is repeated if a starting app refuses it.</summary>
     private static readonly (TimeSpan Time, TimeSpan Interval) Retry = (TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(250));
@@ -53,7 +56,7 @@ internal sealed class Crawler(Site site, TimeProvider time)
             Follow(Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null, depth: 0);
         }
 
-        var replies = await Task.WhenAll(ApiOperation.DocumentPaths.Select(path => GetAsync(path, Timeout.Other, cancellationToken)))
+        var replies = await Task.WhenAll(ApiOperation.DocumentPaths.Select(path => GetAsync(path, Timeout.Cold, cancellationToken)))
             .ConfigureAwait(false);
         Array.ForEach(replies, ReadDocument);
     }
@@ -61,7 +64,8 @@ internal sealed class Crawler(Site site, TimeProvider time)
     /// <summary>Takes the next URL. Returns its result, or null if it isn't safe to request.</summary>
     public async Task<Visit?> VisitNextAsync(CancellationToken cancellationToken)
     {
-        var (link, operation, depth) = _frontier.Take();
+        var source = _frontier.Take();
+        var (link, operation, depth, waited) = source;
         var target = operation is null ? link : Escape(operation.GetTarget(_values.Find));
         var saved = operation is null ? link : Escape(operation.GetTarget(_values.FindSavable))?
             .Replace(Uri.EscapeDataString(Targets.Hidden), Targets.Hidden, StringComparison.Ordinal);
@@ -72,13 +76,13 @@ internal sealed class Crawler(Site site, TimeProvider time)
         }
 
         var start = time.GetTimestamp();
-        var reply = await GetAsync(target, Visits.Count == 0 ? Timeout.Home : Timeout.Other, cancellationToken).ConfigureAwait(false);
-        var visit = new Visit(site, target, reply?.Status)
+        var isCold = Visits.Count == 0 || waited > TimeSpan.Zero;
+        var reply = await GetAsync(target, isCold ? Timeout.Cold : Timeout.Other, cancellationToken).ConfigureAwait(false);
+        var visit = new Visit(site, source, target, reply?.Status)
         {
             NeedsLogin = reply?.NeedsLogin == true,
             Saved = new("GET", saved ?? "/"),
-            Route = operation?.Route,
-            Duration = time.GetElapsedTime(start),
+            Duration = waited + time.GetElapsedTime(start),
         };
         Visits.Add(visit);
         _limits.UnionWith(reply?.IsTruncated == true ? [$"Discovery read only {Visitor.MaxBodyLength >> 20} MiB of a response."] : []);
@@ -98,6 +102,13 @@ internal sealed class Crawler(Site site, TimeProvider time)
         }
 
         return visit;
+    }
+
+    /// <summary>Discards a visit that received no response, and queues its URL again with a longer timeout.</summary>
+    public void Repeat(Visit visit)
+    {
+        Visits.Remove(visit);
+        _frontier.AddFirst(visit.Source with { Waited = visit.Duration });
     }
 
     private string? Escape(string target) =>

@@ -1,5 +1,8 @@
 namespace RedisTopologies.Hosting.Drills.Discovery;
 
+/// <summary>Describes a link or an operation to visit, and how long an earlier attempt waited for it.</summary>
+internal sealed record Destination(string Target, ApiOperation? Operation, int Depth, TimeSpan Waited = default);
+
 /// <summary>Holds the links and operations of a site that haven't been visited. It prefers the routes that it has seen least.</summary>
 internal sealed class Frontier
 {
@@ -11,7 +14,7 @@ internal sealed class Frontier
     /// <summary>The maximum number of links that differ only in their IDs and queries.</summary>
     private const int MaxPerShape = 2;
 
-    private readonly PriorityQueue<(string Target, ApiOperation? Operation, int Depth), (int Rank, int Order)> _queue = new();
+    private readonly PriorityQueue<Destination, (int Rank, int Order)> _queue = new();
     private readonly HashSet<string> _seen = [];
     private readonly Dictionary<string, int> _counts = [];
 
@@ -34,7 +37,7 @@ internal sealed class Frontier
             // Links such as /blog/first and /blog/second probably share a route, so the later ones wait for other parts of the site.
             var path = Targets.GetShape(target);
             var siblings = path.LastIndexOf('/') is > 0 and var end ? Count($"parent {path[..end]}") - 1 : 0;
-            _queue.Enqueue((target, null, depth), (depth + siblings, _seen.Count));
+            _queue.Enqueue(new(target, null, depth), (depth + siblings, _seen.Count));
         }
     }
 
@@ -43,11 +46,13 @@ internal sealed class Frontier
     {
         if (_seen.Add(operation.Route))
         {
-            _queue.Enqueue((operation.Route, operation, 0), (1 + operation.Parameters.Count(one => one.IsInPath), _seen.Count));
+            _queue.Enqueue(new(operation.Route, operation, 0), (1 + operation.Parameters.Count(one => one.IsInPath), _seen.Count));
         }
     }
 
-    public (string Target, ApiOperation? Operation, int Depth) Take() => _queue.Dequeue();
+    public void AddFirst(Destination destination) => _queue.Enqueue(destination, (-1, 0));
+
+    public Destination Take() => _queue.Dequeue();
 
     private int Count(string key) => _counts[key] = _counts.GetValueOrDefault(key) + 1;
 }

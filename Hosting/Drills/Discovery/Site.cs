@@ -27,14 +27,15 @@ internal sealed record Site(string Name, string Origin)
 
 /// <summary>Describes the result of a GET request that the crawler sent.</summary>
 /// <param name="Site">The site.</param>
+/// <param name="Source">The link or operation.</param>
 /// <param name="Target">The path and the query.</param>
 /// <param name="Status">The status code, or null if there was no response.</param>
-internal sealed record Visit(Site Site, string Target, string? Status)
+internal sealed record Visit(Site Site, Destination Source, string Target, string? Status)
 {
     public bool NeedsLogin { get; init; }
 
     /// <summary>Gets the path with its parameters in braces, or null if the request doesn't come from an OpenAPI document.</summary>
-    public string? Route { get; init; }
+    public string? Route => Source.Operation?.Route;
 
     public TimeSpan Duration { get; init; }
 

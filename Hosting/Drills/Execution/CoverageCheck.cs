@@ -33,6 +33,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             await session.Recorder
                 .RecordDuringAsync(survey.RunAsync(discovers, options.Discover ?? options.IsStandalone, cancellationToken))
                 .ConfigureAwait(false);
+            survey.AddFirstCalls();
             loops.ForEach(loop => loop.IsPaused = false);
         }
 

@@ -9,6 +9,9 @@ namespace RedisTopologies.Hosting.Drills.Execution;
 /// <summary>Finds out which of the listed requests reach Redis, and looks for others that do. It doesn't change the timeline.</summary>
 internal sealed class RequestSurvey(DrillSession session)
 {
+    /// <summary>The maximum number of visits without a response that are repeated.</summary>
+    private const int MaxRepeated = 2;
+
     /// <summary>The maximum number of discovered requests that are kept, in total and for one app and set of commands.</summary>
     private static readonly (int Total, int Alike) MaxKept = (12, 3);
 
@@ -69,6 +72,29 @@ internal sealed class RequestSurvey(DrillSession session)
         await LimitAsync(limit => MeasureDiscoveredAsync(sightings, limit), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Corrects the listed requests that used Redis only before they were measured. The recorder mustn't be running.</summary>
+    /// <remarks>Listed requests are sent from the start, so their first calls have already filled any memory tier.</remarks>
+    public void AddFirstCalls()
+    {
+        var explained = Measurements.SelectMany(one => one.Reach.Signals).Union(_meter.Background).ToList();
+        foreach (var (index, (reach, cost)) in Measurements.Index().Where(one => one.Item.Reach.Kind == ReachKind.None).ToList())
+        {
+            var app = session.Candidates.First(one => one.Name == reach.App);
+            var first = app.Timeline.Requests.GetValueOrDefault(reach.Label)?.Find(result => result.IsSuccess);
+            (string, Signal)[] reads =
+            [
+                .. from called in _meter.GetCalled(app)
+                   from signal in called.Timeline.GetPeriod(0, first?.End + (2 * AppSample.Interval) ?? 0).Signals
+                   where signal is { Kind: SignalKind.Read, Pattern: not null }
+                       && !explained.Exists(one => one.App == called.Name && (one.Signal == signal || one.Signal.Covers(signal)))
+                   select (called.Name, signal),
+            ];
+            Measurements[index] = new(reads.Length > 0 ? reach with { Kind = ReachKind.Once, Signals = reads } : reach, cost);
+        }
+    }
+
+    private static bool HasFound(List<Sighting> sightings) => sightings.Exists(one => one.Visit.IsSuccess && one.Commands.Length > 0);
+
     private static async Task LimitAsync(Func<CancellationToken, Task> measure, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -98,24 +124,44 @@ internal sealed class RequestSurvey(DrillSession session)
         }
     }
 
-    /// <summary>Visits the sites in turn, and returns the successful visits that coincided with Redis traffic.</summary>
+    /// <summary>Crawls the sites, and returns the successful visits that coincided with Redis traffic.</summary>
     private async Task<List<Sighting>> CrawlAsync(CancellationToken cancellationToken)
     {
         List<Sighting> sightings = [];
+        await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
+
+        // An API operation may be an event stream that never ends, so it's repeated only if it used Redis, or if no other URL did.
+        var unanswered = sightings
+            .Where(one => one.Visit.Status is null && (one.Visit.Route is null || one.Commands.Length > 0 || !HasFound(sightings)))
+            .OrderBy(one => one.Commands.Length == 0).Take(MaxRepeated).ToList();
+        if (unanswered.Count > 0)
+        {
+            unanswered.ForEach(one => Crawlers[one.App].Repeat(one.Visit));
+            await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
+        }
+
+        return sightings.FindAll(one => one.Visit.IsSuccess);
+    }
+
+    /// <summary>Visits the sites in turn, and adds the visits that received no response or coincided with Redis traffic.</summary>
+    private async Task VisitAsync(List<Sighting> sightings, CancellationToken cancellationToken)
+    {
         var spent = TimeSpan.Zero;
-        while (spent < (sightings.Exists(one => one.Commands.Length > 0) ? CrawlTime.Normal : CrawlTime.Max)
+        while (spent < (HasFound(sightings) ? CrawlTime.Normal : CrawlTime.Max)
             && Crawlers.Where(one => !one.Value.IsDone).OrderBy(one => one.Value.Visits.Count).FirstOrDefault() is ({ } app, { } crawler))
         {
             var start = Time.GetTimestamp();
             var (visit, usage) = await _meter.ObserveAsync(app, () => crawler.VisitNextAsync(cancellationToken)).ConfigureAwait(false);
             spent += new[] { Time.GetElapsedTime(start), MaxCharge }.Min();
-            if (visit is { IsSuccess: true } && usage.Commands.Count > 0)
+
+            // An attempt that timed out may have filled a memory tier, so its commands count too.
+            var commands = sightings.Where(one => one.App == app && one.Visit.Target == visit?.Target).SelectMany(one => one.Commands)
+                .Union(usage.Commands.Keys).ToList();
+            if (visit is not null && (visit.Status is null || commands.Count > 0))
             {
-                sightings.Add(new(app, visit, [.. usage.Commands.Keys.Except(_meter.Background)]));
+                sightings.Add(new(app, visit, [.. commands.Except(_meter.Background)]));
             }
         }
-
-        return sightings;
     }
 
     private async Task MeasureDiscoveredAsync(List<Sighting> sightings, CancellationToken limit)

@@ -78,6 +78,10 @@ internal sealed class TrafficMeter(DrillSession session)
         }
     }
 
+    /// <summary>Returns the apps that can serve a request to an app. One that doesn't use Redis may call any of them.</summary>
+    public DrilledApp[] GetCalled(DrilledApp app) =>
+        [.. session.Apps.Where(other => other == app || !app.UsesRedis || app.DependsOn(other))];
+
     private static DrillRequestCost? GetCost(List<Round> rounds)
     {
         static long GetMedian(IEnumerable<long> values) => values.Order().ElementAt((values.Count() - 1) / 2);
@@ -89,10 +93,6 @@ internal sealed class TrafficMeter(DrillSession session)
     private static Usage Take(IReadOnlyList<DrilledApp> apps) => new(
         apps.Aggregate(default(TrafficTotals), (sum, app) => sum + app.Traffic.TakeTotals()),
         apps.SelectMany(app => app.Traffic.TakeCommands(), (app, one) => ((app.Name, one.Signal), one.Count)).ToDictionary());
-
-    /// <summary>Returns the apps that can serve a request to an app. One that doesn't use Redis may call any of them.</summary>
-    private DrilledApp[] GetCalled(DrilledApp app) =>
-        [.. session.Apps.Where(other => other == app || !app.UsesRedis || app.DependsOn(other))];
 
     /// <summary>Holds the Redis traffic in some period.</summary>
     public sealed record Usage(TrafficTotals Totals, IReadOnlyDictionary<(string App, Signal Signal), long> Commands);

@@ -41,6 +41,21 @@ public sealed class DrillDiscoveryTests
         Message.Names($"{report}", "only hold subscriptions", "needs a login: GET /", "DrillOptions.Discover");
     }
 
+    [Theory]
+    [Trait("Duration", "Long")]
+    [InlineData("discover=true", "reached Redis only once: GET /products/1")]
+    [InlineData("requests=/products/1", "reached Redis only once: GET /products/1")]
+    [InlineData("requests=/", "doesn't reach Redis: GET /")]
+    public async Task A_request_is_attributed_although_it_times_out_once_and_then_fills_a_memory_tier(string argument, string coverage)
+    {
+        await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder
+            .AddProject<Projects.Catalog>("api").WithArgs("cold").WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
+
+        var result = await application.ExecuteAsync(argument, "scenarios=no-fault");
+
+        Message.Names($"{result.Message} {result.Data?.Value}", coverage);
+    }
+
     [Fact]
     [Trait("Duration", "Long")]
     public async Task Following_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()

@@ -1,6 +1,7 @@
 // An app for the drill tests, with products behind a two-tier cache. Its arguments are:
 //   fusion      uses FusionCache instead of HybridCache
 //   memory      gives the cache no Redis tier
+//   cold        never answers the first request for a product
 //   blazor      adds /likes, a Blazor Server page whose button writes to Redis
 //   leaks-lock  plants a recovery bug in that page
 //   fixed       applies the fix that a drill suggests for a demoted primary
@@ -38,6 +39,14 @@ if (args.Contains("blazor"))
 }
 
 var app = builder.Build();
+if (args.Contains("cold"))
+{
+    var calls = 0;
+    app.Use((context, next) => context.Request.Path.StartsWithSegments("/products") && Interlocked.Increment(ref calls) == 1
+        ? Task.Delay(Timeout.Infinite, context.RequestAborted)
+        : next(context));
+}
+
 app.MapGet("/", () => Results.Content("""<!DOCTYPE html><title>Catalog</title><a href="/products/1">Product 1</a>""", "text/html"));
 app.MapGet("/products/{id:int:range(1,3)}", (int id, string? call) =>
     args.Contains("fusion") ? ReadFusionAsync($"product:{id}", call) : ReadHybridAsync($"product:{id}", call));
