@@ -21,6 +21,13 @@ internal static partial class HostingLog
     [LoggerMessage(1, LogLevel.Information, "{Topologies}: the nodes run as {Reason}.")]
     public static partial void RuntimeDecided(ILogger logger, string topologies, string reason);
 
+    [LoggerMessage(
+        71,
+        LogLevel.Information,
+        "{Topology} is persistent, so it keeps running after the drill. To stop it, start the AppHost and select "
+        + "'Stop all nodes' in the dashboard.")]
+    public static partial void KeepsRunning(ILogger logger, string topology);
+
     [LoggerMessage(18, LogLevel.Information, "{Topologies}: the nodes would run as {Reason}.")]
     public static partial void RuntimeMissing(ILogger logger, string topologies, string reason);
 

@@ -14,8 +14,8 @@ internal static class Machine
     private static readonly TimeSpan RuntimeProbeTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// The timeout for looking up an image in a registry, which normally takes about a second. On timeout, the image is treated as
-    /// unavailable.
+    /// The timeout for looking up an image in a registry. On timeout, the image is treated as available, because the lookup sends dozens of
+    /// requests for an image with many platforms, and a slow registry can still deliver it.
     /// </summary>
     private static readonly TimeSpan RegistryProbeTimeout = TimeSpan.FromSeconds(5);
 
@@ -43,7 +43,7 @@ internal static class Machine
     public static string? ReadSelectedRuntime(IConfiguration configuration) =>
         RuntimeSettings.Select(key => configuration[key]).FirstOrDefault(value => !string.IsNullOrEmpty(value));
 
-    /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or can be pulled.</summary>
+    /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or may be pulled.</summary>
     public static string? GetImageError(ContainerRuntime runtime, ContainerImage image) =>
         Images.GetOrAdd(DefaultRegistry.Qualify(image).ToString(), name => ProbeImage(runtime, name));
 
@@ -93,7 +93,7 @@ internal static class Machine
             return null;
         }
 
-        return ProcessRunner.Run(RegistryProbeTimeout, runtime.Command, "manifest", "inspect", image).Succeeded
+        return ProcessRunner.Run(RegistryProbeTimeout, runtime.Command, "manifest", "inspect", image).ExitCode is 0 or null
             ? null
             : $"the image {image} isn't available locally and can't be pulled";
     }

@@ -99,7 +99,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
             case RedisRuntime.Auto when image is null:
                 return Process($"processes of {executable}, because no image is configured", processError.Value, installation);
             case RedisRuntime.Auto when engineError.Value is null && imageError.Value is not null && processError.Value is not null:
-                // The image probe also fails when the registry is slow. With no local server, as on Windows, pulling is the only option.
+                // The engine may have a mirror that the image probe doesn't use. With no local server, pulling is the only option.
                 return Container($"containers of {image}, because {processError.Value}", error: null);
             default:
                 return (engineError.Value ?? imageError.Value) is { } error

@@ -37,6 +37,7 @@ internal sealed class TopologyPreparation(
         TopologyPlan[] plans = [.. services.Model.Resources.OfType<RedisTopologyResource>().ToArray().Select(CreateNodes)];
         RejectSharedPorts(plans);
         LogRuntimes(plans);
+        AnnounceToDrill(plans);
         foreach (var plan in plans)
         {
             var topology = topologies.Add(plan);
@@ -105,6 +106,28 @@ internal sealed class TopologyPreparation(
         }
 
         return plan;
+    }
+
+    /// <summary>Prints a fallback from containers and a persistent lifetime, because <c>--drill</c> hides the log.</summary>
+    private void AnnounceToDrill(TopologyPlan[] plans)
+    {
+        if (console is null)
+        {
+            return;
+        }
+
+        foreach (var plan in plans.Where(plan => plan.Decision.Error is null))
+        {
+            if (!plan.Decision.IsContainer && plan.Resource.Settings is { Runtime: RedisRuntime.Auto, Image: not null })
+            {
+                HostingLog.RuntimeDecided(console, plan.Name, plan.Decision.Reason);
+            }
+
+            if (plan.IsPersistent)
+            {
+                HostingLog.KeepsRunning(console, plan.Name);
+            }
+        }
     }
 
     /// <summary>

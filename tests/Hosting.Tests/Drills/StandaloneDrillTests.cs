@@ -75,6 +75,28 @@ public sealed class StandaloneDrillTests : IDisposable
         Assert.True(Directory.Exists(Path.Combine(_shell.Path, "stopped")));
     }
 
+    /// <summary>The command <c>false</c> acts as an engine that is installed, but isn't running.</summary>
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_volume_that_cannot_be_checked_stops_the_drill_without_claiming_that_it_exists()
+    {
+        var output = await RunAsync(3, "--ASPIRE_CONTAINER_RUNTIME=false --Runtime=Auto --Volume=orders --drill");
+
+        Message.Names(output, "can't check whether the volume orders exists", "Start Docker", "RedisRuntime.Process");
+        Assert.DoesNotContain("used the volume", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_fallback_to_a_process_and_a_server_that_keeps_running_are_announced()
+    {
+        // The unknown job stops the AppHost before it starts a server that would outlive the test.
+        var output = await RunAsync(
+            3, $"--ASPIRE_CONTAINER_RUNTIME=false --Runtime=Auto --PersistentDirectory={_shell.Path} --drill --jobs unknown");
+
+        Message.Names(output, "processes of redis-server, because false isn't responding", "keeps running", "Stop all nodes");
+    }
+
     public void Dispose() => _shell.Dispose();
 
     private string FindReport(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(_shell.Path, "reports"), pattern));

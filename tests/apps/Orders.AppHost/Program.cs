@@ -1,8 +1,20 @@
 // An AppHost for the tests of --drill. Its settings add resources that get in the way.
+using Microsoft.Extensions.Configuration;
+
 var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
 
 var cache = builder.AddRedis("cache").WithFaultInjection();
-cache.AsTopology().WithRuntime(RedisRuntime.Process);
+cache.AsTopology().WithRuntime(builder.Configuration.GetValue("Runtime", RedisRuntime.Process));
+if (builder.Configuration["Volume"] is { } volume)
+{
+    cache.WithDataVolume(volume);
+}
+
+if (builder.Configuration["PersistentDirectory"] is { } directory)
+{
+    cache.WithLifetime(ContainerLifetime.Persistent).AsTopology().WithDataDirectory(directory);
+}
+
 builder.AddProject<Projects.Orders>("api").WithHttpEndpoint().WithReference(cache).WaitFor(cache);
 builder.AddExecutable("manual", "false", ".").WithReference(cache).WithExplicitStart();
 builder.AddExecutable("unrelated", "false", ".");

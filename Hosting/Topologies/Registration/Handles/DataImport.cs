@@ -82,7 +82,9 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw CreateError($"The import failed: {failure.Message.TrimEnd('.')}. Fix the error and try again.");
+            throw new DistributedApplicationException(
+                $"{plan.Name} can't import data from {source}: {failure.Message.TrimEnd('.')}. Fix the error and try again. {SkipAdvice}",
+                failure);
         }
     }
 
@@ -101,7 +103,10 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
 
         if (plan.Resource.Settings.Runtime != RedisRuntime.Process)
         {
-            throw CreateError($"The volume can't be read because {error}. Start the container runtime.");
+            throw new DistributedApplicationException(
+                $"{plan.Name} can't check whether {source} exists and has data, because {error}. Start Docker or Podman, and try again. "
+                + "To run without containers and without that volume, call AsTopology().WithRuntime(RedisRuntime.Process) on the "
+                + "resource if builder.ExecutionContext.IsRunMode is true.");
         }
 
         HostingLog.VolumeNotChecked(logger, plan.Name, source.Source, error);
@@ -166,6 +171,7 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
 
     private ContainerVolume Volume(string name) => new(name, image);
 
+    /// <summary>Creates the error for a source that is known to have been used.</summary>
     private DistributedApplicationException CreateError(string reason) =>
         new($"{plan.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
 }
