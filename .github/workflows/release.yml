@@ -65,6 +65,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release
+    permissions:
+      contents: read
+      id-token: write # For NuGet's trusted publishing.
     steps:
       - uses: actions/checkout@v5
         with:
@@ -80,11 +83,18 @@ jobs:
           path: artifacts/release
           merge-multiple: true
 
+      # Exchanges the job's identity for an API key that expires after an hour. A feed without trusted publishing uses the secret instead.
+      - id: nuget
+        if: vars.NUGET_USER != ''
+        uses: NuGet/login@v1
+        with:
+          user: ${{ vars.NUGET_USER }}
+
       - run: scripts/release/publish.sh
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
           RESUME_UPLOAD: ${{ vars.RESUME_UPLOAD }}
-          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          NUGET_API_KEY: ${{ steps.nuget.outputs.NUGET_API_KEY || secrets.NUGET_API_KEY }}
           IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
           REGISTRY_USERNAME: ${{ vars.REGISTRY_USERNAME }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Uploads the packages and the image that the try scripts tested. Each upload is skipped, with a warning, unless its secret is set.
-#   Packages: the secret NUGET_API_KEY, and NUGET_FEED (the URL of the feed's service index)
+#   Packages: the secret NUGET_API_KEY, and NUGET_FEED (the URL of the feed's service index). The release workflow gets a temporary key
+#             through trusted publishing if the variable NUGET_USER is set.
 #   Image:    the secret REGISTRY_PASSWORD, REGISTRY_USERNAME, and IMAGE_REPOSITORY (HOST/PATH, without a tag)
 # If an upload is interrupted, run this script again with RESUME_UPLOAD=true, which skips the packages that the feed already has.
 set -euo pipefail
@@ -15,7 +16,7 @@ need_tested() {
 }
 
 check_package_settings() {
-  [ -n "${NUGET_FEED-}" ] || fail "NUGET_API_KEY is set, so set NUGET_FEED to the URL of the feed's service index."
+  [ -n "${NUGET_FEED-}" ] || fail "To publish the packages, set NUGET_FEED to the URL of the feed's service index."
   need_tested packages
   need_dotnet
 }
@@ -68,13 +69,14 @@ publish_image() {
 }
 
 [ $# -eq 0 ] || fail 'publish.sh takes no arguments. For its settings, see "Release" in CONTRIBUTING.md.'
+no_key="there is no NUGET_API_KEY (for trusted publishing, set the workflow's variable NUGET_USER)"
 if [ -z "${NUGET_API_KEY-}${REGISTRY_PASSWORD-}" ]; then
-  report warning 'Nothing was published, because neither NUGET_API_KEY nor REGISTRY_PASSWORD is set. See "Release" in CONTRIBUTING.md.'
+  report warning "Nothing was published: $no_key, and no REGISTRY_PASSWORD. See \"Release\" in CONTRIBUTING.md."
   exit 0
 fi
 
 # Check all settings first, because an upload can't be undone.
 [ -z "${NUGET_API_KEY-}" ] || check_package_settings
 [ -z "${REGISTRY_PASSWORD-}" ] || check_image_settings
-if [ -n "${NUGET_API_KEY-}" ]; then publish_packages; else report warning "The packages weren't published: NUGET_API_KEY isn't set."; fi
+if [ -n "${NUGET_API_KEY-}" ]; then publish_packages; else report warning "The packages weren't published: $no_key."; fi
 if [ -n "${REGISTRY_PASSWORD-}" ]; then publish_image; else report warning "The image wasn't published: REGISTRY_PASSWORD isn't set."; fi
