@@ -2,9 +2,9 @@
 # Tests the NuGet packages from a consumer's point of view, by running the README examples in new solutions outside this repository. An
 # AppHost starts a Sentinel topology, a cluster and a Raft group, an API reads and writes to them, and a test kills the API's master.
 #
-# For each version of Aspire, the packages are installed from a local feed, and check-upgrade.sh migrates an existing solution to each
-# topology. The packages are also installed into a solution that restricts its package sources and manages versions centrally. Finally, the
-# examples are built with this repository's last commit as a Git submodule.
+# For each version of Aspire, the packages are installed from a local feed, check-template.sh drills an AppHost from Aspire's template, and
+# check-upgrade.sh migrates an existing solution to each topology. The packages are also installed into a solution that restricts its package
+# sources and manages versions centrally. Finally, the examples are built with this repository's last commit as a Git submodule.
 #   tests/suites/packages/check-packages.sh [ASPIRE_VERSION...]      the default is all supported versions
 # To test existing packages instead of the source code, set PACKAGE_DIRECTORY (an absolute path) and PACKAGE_VERSION.
 set -euo pipefail
@@ -318,6 +318,7 @@ for aspire in "$@"; do
     "<PackageReference Include=\"RedisTopologies.Hosting\" Version=\"$version\" />" \
     "<PackageReference Include=\"RedisTopologies.Testing\" Version=\"$version\" />"
   check_solution "$work/$aspire"
+  tests/suites/packages/check-template.sh "$feed" "$version" "$tools"
   ASPIRE_CLIENT_VERSION=$tools tests/suites/packages/check-upgrade.sh "$feed" "$version" "$aspire"
 done
 
