@@ -37,7 +37,7 @@ public sealed record DrillRequestImpact
     /// <summary>Gets a value indicating whether more requests failed or were slow than without a fault.</summary>
     public bool IsAffected { get; init; }
 
-    /// <summary>Gets the number of requests that were sent.</summary>
+    /// <summary>Gets the number of requests that were sent, other than those that the app's own rate limit rejected.</summary>
     public int Sent { get; init; }
 
     /// <summary>Gets the number of requests that failed or timed out.</summary>
@@ -60,6 +60,12 @@ public sealed record DrillRequestImpact
 
     /// <summary>Gets the individual requests, including some from before the fault and after the recovery.</summary>
     public IReadOnlyList<DrillRequestPoint> Points { get; init; } = [];
+
+    /// <summary>Gets the number of requests that the app's own rate limit prevented.</summary>
+    internal int RateLimited { get; init; }
+
+    /// <summary>Gets the number of times that an earlier step of its journey kept the request from being sent.</summary>
+    internal int NotSent { get; init; }
 }
 
 /// <summary>Describes one request that a drill sent.</summary>

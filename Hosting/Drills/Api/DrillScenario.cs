@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Scenarios;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies;
 
@@ -51,13 +52,25 @@ public sealed class DrillScenario
     ];
 
     /// <summary>Gets the scenarios that Microsoft documents for Azure Managed Redis.</summary>
-    public static IReadOnlyList<DrillScenario> AzureManagedRedis { get; } = [.. All.Except([DemotedPrimary])];
+    public static IReadOnlyList<DrillScenario> AzureManagedRedis { get; } =
+    [
+        SilentConnections, DownAtStartup, EmptyRestart, Failover, Outage, SlowRedis, FullMemory, RejectedCredentials, PrimaryCrash,
+        NodeReplacement,
+    ];
 
     /// <summary>Gets the scenarios that AWS documents for Amazon ElastiCache.</summary>
-    public static IReadOnlyList<DrillScenario> ElastiCache { get; } = [.. All.Except([SilentConnections])];
+    public static IReadOnlyList<DrillScenario> ElastiCache { get; } =
+    [
+        DemotedPrimary, DownAtStartup, EmptyRestart, Failover, Outage, SlowRedis, FullMemory, RejectedCredentials, PrimaryCrash,
+        NodeReplacement,
+    ];
 
     /// <summary>Gets the scenarios that the Redis documentation describes for servers that you operate.</summary>
-    public static IReadOnlyList<DrillScenario> SelfHosted { get; } = [.. All];
+    public static IReadOnlyList<DrillScenario> SelfHosted { get; } =
+    [
+        DemotedPrimary, SilentConnections, DownAtStartup, EmptyRestart, Failover, Outage, SlowRedis, FullMemory, RejectedCredentials,
+        PrimaryCrash, NodeReplacement,
+    ];
 
     /// <summary>Gets the name that commands and reports use, such as <c>demoted-primary</c>.</summary>
     public string Name => Definition.Name;
@@ -67,7 +80,7 @@ public sealed class DrillScenario
 
     internal Scenario Definition { get; }
 
-    internal bool AffectsOnlyWrites => Definition.AffectsOnlyWrites;
+    internal bool AffectsOnlyWrites => Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites);
 
     /// <summary>Gets the sets and the single scenarios that a command can select, keyed by name.</summary>
     internal static IReadOnlyList<KeyValuePair<string, IReadOnlyList<DrillScenario>>> Selections { get; } =

@@ -15,6 +15,9 @@ internal sealed class Baseline
     /// <summary>The longest interval, in seconds, at which regular work is considered frequent. See <see cref="GetMissing"/>.</summary>
     private const double MaxFrequentGap = 4;
 
+    /// <summary>The end of a channel to which every SignalR hub subscribes. The hub's name precedes it.</summary>
+    private const string SignalRGroups = ":internal:groups";
+
     /// <summary>The signals that the app produced only before the baseline, such as its startup commands.</summary>
     private readonly Signal[] _startupSignals;
 
@@ -86,6 +89,19 @@ internal sealed class Baseline
 
     public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
 
+    /// <summary>
+    /// Gets the subscriptions of the SignalR hubs that publish nothing regularly. If Redis is down at startup, such a hub subscribes when
+    /// its first user connects.
+    /// </summary>
+    public IEnumerable<Signal> OnDemand =>
+        from groups in Subscriptions.Keys
+        where groups.Pattern?.EndsWith(SignalRGroups, StringComparison.Ordinal) == true
+        let hub = $"{groups.Pattern![..^SignalRGroups.Length]}:"
+        let channels = Watched.Where(signal => signal.Pattern?.StartsWith(hub, StringComparison.Ordinal) == true)
+        where !channels.Any(signal => signal.Command == "PUBLISH")
+        from subscription in channels.Intersect(Subscriptions.Keys)
+        select subscription;
+
     /// <summary>Returns the series of a watched signal in a period, including any signals that have taken its place.</summary>
     public Series GetSeries(Signal signal, Period period) => period.GetSeries(GetEquivalents(signal, period));
 
@@ -148,7 +164,7 @@ internal sealed class Baseline
     private RequestBaseline DescribeRequest(string label)
     {
         var runs = Runs.Where(run => Succeeds(label, run))
-            .Select(run => Array.FindAll(run.GetRequests(label), one => one.Status is not null));
+            .Select(run => Array.FindAll(run.GetRequests(label), one => one.Status is not null && !one.IsRateLimited));
         var first = new RequestBaseline(runs.First());
         return new([.. runs.Where(first.Resembles).SelectMany(results => results)]);
     }

@@ -4,7 +4,8 @@ namespace RedisTopologies.Hosting.Drills.Causes;
 internal sealed record FixTable
 {
     public Fix StaysOnReplica { get; init; } = new(
-        "Reconnect each time Redis replies READONLY. Once isn't enough, because the address can lead to the old primary for a while.");
+        "Reconnect each time Redis replies READONLY. Once isn't enough, because the address can lead to the old primary for a while. "
+        + "A replica accepts PUBLISH, so on a connection that only publishes, also delete an unused key every few seconds.");
 
     public Fix IgnoresSilence { get; init; } = new(
         "Set a read timeout that exceeds your longest blocking command, and reconnect after a timeout. For subscribers, enable TCP "

@@ -27,7 +27,7 @@ internal static class LanguageFixes
     {
         StaysOnReplica = new(
             "In Python, disconnect redis-py's connection pool each time a command raises ReadOnlyError. Once isn't enough, because the "
-            + "address can lead to the old primary for a while."),
+            + "address can lead to the old primary for a while. A client that only publishes must also delete an unused key regularly."),
         IgnoresSilence = new(
             "In Python, set redis-py's socket_timeout higher than your longest blocking command. For subscribers, set socket_keepalive "
             + "instead, with a short idle time in socket_keepalive_options. A Celery or RQ worker can hang despite a timeout, so also "

@@ -14,7 +14,8 @@ internal static class StackExchangeFixes
         StaysOnReplica = new(
             (client.IsOlderThan(ReloadsScripts) ? $"{UpgradeTo(ReloadsScripts).Advice} " : null)
             + (client.IsOlderThan(RestoresSubscriptions) ? $"If you subscribe with RESP3, use {RestoresSubscriptions} or later. " : null)
-            + "In .NET, reconnect until the address leads to a primary. If a library creates its own multiplexer, give it yours instead.",
+            + "In .NET, reconnect until the address leads to a primary. If a library creates its own multiplexer, give it yours instead. "
+            + "For SignalR, return it from the ConnectionFactory option.",
             "QuitOnReadOnly.cs"),
         IgnoresSilence = client.IsOlderThan(RestoresSubscriptions)
             ? UpgradeTo(RestoresSubscriptions)

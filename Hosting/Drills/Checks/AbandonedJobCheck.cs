@@ -51,7 +51,7 @@ internal static class AbandonedJobCheck
     // the list may return the jobs after a timeout of its own.
     private static IEnumerable<CheckResult> CheckLists(Trial trial) =>
         from levels in trial.Recent.GetLevels(QueueMeasure.InProgress)
-        where !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+        where !trial.Phase.RestartsApps
         let runs = trial.Baseline.Runs.Select(run => run.GetLevels(QueueMeasure.InProgress)[levels.Key]).ToArray()
         let before = trial.Before.GetLevels(QueueMeasure.InProgress)[levels.Key]
         where before.Any() && runs.All(run => run.Any() && run.Skip(run.Count() * 2 / 3).Min() <= run.Take(1 + (run.Count() / 3)).Max())

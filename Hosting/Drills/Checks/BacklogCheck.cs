@@ -33,10 +33,8 @@ internal static class BacklogCheck
                 CheckResult.Decide(!isGrowing, GetGrowth(levels) > Noise && GetGrowth(levels[(levels.Length / 2)..]) > 0),
                 $"backlog of {queue}",
                 $"The backlog of {queue} grew from {first} to {last} in {trial.Recent.Duration:0} s. "
-                + $"It was at most {usual} without a fault.")
-            {
-                Cause = Growing,
-            };
+                + $"It was at most {usual} without a fault.",
+                Growing);
         }
     }
 

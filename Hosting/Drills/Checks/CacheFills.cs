@@ -12,7 +12,7 @@ internal static class CacheFills
     /// <summary>Determines whether a cache that's warming up explains the number of writes in a series.</summary>
     public static bool ExplainsRate(Trial trial, Signal write, Series writes)
     {
-        var hasLostData = trial.Timeline.Phases.Any(phase => phase.Start < trial.Now && phase.Traits.HasFlag(ScenarioTraits.LosesData));
+        var hasLostData = trial.Timeline.Phases.Any(phase => phase.Start < trial.Now && phase.LosesData);
         return (WasWarming(trial, write) || (hasLostData && IsFill(trial.Baseline.First, write)))
             && AreSimilar(writes.Total, GetMisses(trial.After, write).Slice(writes.Start).Total);
     }

@@ -3,8 +3,8 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Lists the checks. Each is a pure function that returns one result for each subject that it examines.</summary>
 internal static class CheckList
 {
-    /// <summary>Gets the checks in the order of their evidence. The first of several related failures determines the cause.</summary>
-    public static IReadOnlyList<Func<Trial, IEnumerable<CheckResult>>> All { get; } =
+    /// <summary>Gets the checks that decide whether an app has recovered. The first of related failures determines the cause.</summary>
+    public static IReadOnlyList<Func<Trial, IEnumerable<CheckResult>>> Recovery { get; } =
     [
         ExitCheck.Run,
         ErrorCheck.Run,
@@ -23,5 +23,13 @@ internal static class CheckList
         AbandonedJobCheck.Run,
         InvalidationCheck.Run,
         LostKeyCheck.Run,
+    ];
+
+    /// <summary>Gets the checks of what users saw. They run after a trial, because its impact lasts until the recovery.</summary>
+    public static IReadOnlyList<Func<Trial, DrillImpact, DrillOptions, IEnumerable<CheckResult>>> Impact { get; } =
+    [
+        BudgetCheck.Run,
+        (trial, _, _) => StaleReadCheck.Run(trial),
+        (trial, _, _) => RateLimitCheck.Run(trial),
     ];
 }

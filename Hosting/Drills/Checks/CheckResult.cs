@@ -37,13 +37,17 @@ internal enum FailureRole
 
     /// <summary>The app exited. This is a separate finding, after which the app can still recover.</summary>
     Exit,
+
+    /// <summary>Users were harmed. This is a separate finding, whether or not the app recovered.</summary>
+    Harm,
 }
 
 /// <summary>Holds the result of a check for one subject, such as a request or a signal.</summary>
 /// <param name="Status">The status.</param>
 /// <param name="Subject">A name that identifies the same problem in different trials.</param>
 /// <param name="Text">A sentence with the numbers behind the status.</param>
-internal sealed record CheckResult(CheckStatus Status, string Subject, string Text)
+/// <param name="Cause">The cause of a failure, or null if it's unknown.</param>
+internal sealed record CheckResult(CheckStatus Status, string Subject, string Text, DrillCause? Cause = null)
 {
     /// <summary>Gets the time at which the subject recovered or began to fail, or 0 if the check can't tell.</summary>
     public double Since { get; init; }
@@ -51,15 +55,20 @@ internal sealed record CheckResult(CheckStatus Status, string Subject, string Te
     /// <summary>Gets the seconds that a failure must last before the check detects it, or 0 if it's detected quickly.</summary>
     public double DetectionTime { get; init; }
 
-    /// <summary>Gets the cause of a failure, or null if it's unknown.</summary>
-    public DrillCause? Cause { get; init; }
+    /// <summary>Gets a phrase for what the app did, such as <c>exited</c>, or null if the failure is that it didn't recover.</summary>
+    public string? State { get; init; }
 
     public Confirmation Needs { get; init; }
 
     public FailureRole Role { get; init; }
 
     /// <summary>Gets a value indicating whether the text of a pass is reported as a warning.</summary>
-    public bool IsWarning { get; init; }
+    public bool IsWarning { get; private init; }
+
+    public static CheckResult Warning(string subject, string text) => new(CheckStatus.Pass, subject, text) { IsWarning = true };
+
+    public static CheckResult Harm(string subject, string text, DrillCause cause, string state) =>
+        new(CheckStatus.Fail, subject, text, cause) { State = state, Needs = Confirmation.None, Role = FailureRole.Harm };
 
     /// <summary>Returns the status of a subject that is normal, has a lasting failure, or is neither.</summary>
     public static CheckStatus Decide(bool isNormal, bool isLasting) =>

@@ -27,20 +27,17 @@ internal static class ConnectionCheck
             CheckResult.Decide(Math.Min(rate, latest) <= MinRate + (usual * Tolerance), trial.After.Duration >= 2 * Trial.LastingTime),
             "connections",
             $"The rate of new connections is {Units.Number(rate)} per second, against {Units.Number(usual)} without a fault. "
-            + $"It has {Units.Count(trial.Last.Connections.Open, "open connection")}.")
-        {
-            Cause = KeepsConnecting,
-        };
+            + $"It has {Units.Count(trial.Last.Connections.Open, "open connection")}.",
+            KeepsConnecting);
 
         var (before, open) = (trial.Before.Samples.LastOrDefault()?.Connections.Open, trial.Last.Connections.Open);
-        yield return new(
-            CheckStatus.Pass,
-            "open connections",
-            $"{trial.App.Name} had {open} open connections after {trial.Phase.Scenario}, and {before} before. "
-            + "Unless a pool has grown, it leaks connections when errors occur.")
+        if (open > (2 * before) + PoolGrowth)
         {
-            IsWarning = open > (2 * before) + PoolGrowth,
-        };
+            yield return CheckResult.Warning(
+                "open connections",
+                $"{trial.App.Name} had {open} open connections after {trial.Phase.Scenario}, and {before} before. "
+                + "Unless a pool has grown, it leaks connections when errors occur.");
+        }
     }
 
     private static double GetRate(Period period) =>

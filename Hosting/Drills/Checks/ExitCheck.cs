@@ -23,11 +23,12 @@ internal static class ExitCheck
             var hint = first.Code == Killed ? " This code means that it was killed, so the cause may not be a Redis error." : null;
             yield return new(CheckStatus.Fail, "exit", $"It exited{times}{code}.{hint}")
             {
-                Cause = trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+                Cause = trial.Phase.RestartsApps
                     ? KnownCauses.ExitsAtStartup(trial.App.Profile)
                     : KnownCauses.Exits(trial.App.Profile),
                 Needs = needs,
                 Role = FailureRole.Exit,
+                State = "exited",
                 Since = first.Time,
             };
         }

@@ -11,19 +11,15 @@ internal static class InvalidationCheck
 
     public static IEnumerable<CheckResult> Run(Trial trial) =>
         from one in trial.Baseline.Work
-        where one.Key.IsDeletion && (trial.Phase.Traits & (ScenarioTraits.LosesData | ScenarioTraits.RestartsApps)) == ScenarioTraits.None
+        where one.Key.IsDeletion && !trial.Phase.LosesData && !trial.Phase.RestartsApps
         where trial.Timeline.Apps.SelectMany(app => app.Signals)
             .Any(read => read.Kind == SignalKind.Read && read.Pattern == one.Key.Pattern)
         let series = trial.Whole.GetSeries(one.Key)
         let pause = Math.Max(series.LongestGap, series.Sightings.FirstOrDefault(series.End) - series.Start)
         let lost = (one.Value.LowRate * series.Duration) - series.Total
         where pause > one.Value.MaxPause && lost >= Math.Max(MinLost, one.Value.LowRate * pause / 2)
-        select new CheckResult(
-            CheckStatus.Pass,
+        select CheckResult.Warning(
             $"lost {one.Key}",
             $"{trial.App.Name} lost about {lost:0} invalidations ({one.Key}) during {trial.Phase.Scenario}, and didn't repeat them. "
-            + "If the data changed meanwhile, those keys are stale until they expire.")
-        {
-            IsWarning = true,
-        };
+            + "If the data changed meanwhile, those keys are stale until they expire.");
 }

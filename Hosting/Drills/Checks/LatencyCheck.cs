@@ -20,8 +20,6 @@ internal static class LatencyCheck
         select new CheckResult(
             CheckResult.Decide(isNormal, request.Value.IsSlow(results[^1])),
             $"latency of {request.Key}",
-            $"{request.Key} takes {Units.Time(median)}, against {Units.Time(request.Value.Median)} without a fault.")
-        {
-            Cause = StaysSlow,
-        };
+            $"{request.Key} takes {Units.Time(median)}, against {Units.Time(request.Value.Median)} without a fault.",
+            StaysSlow);
 }

@@ -13,14 +13,10 @@ internal static class LostKeyCheck
         if (trial.Phase.LostKeys.Count > 0 && trial.Phase.LostKeys.Except(written).Order(StringComparer.Ordinal).ToArray() is [_, ..] lost)
         {
             var listed = string.Join(", ", lost.Take(MaxListed)) + (lost.Length > MaxListed ? " and more" : null);
-            yield return new(
-                CheckStatus.Pass,
+            yield return CheckResult.Warning(
                 "lost keys",
                 $"These keys had no expiration, and didn't come back after {trial.Phase.Scenario}: {listed}. "
-                + "Check whether the app can do without them.")
-            {
-                IsWarning = true,
-            };
+                + "Check whether the app can do without them.");
         }
     }
 }

@@ -66,15 +66,13 @@ internal static class RateCheck
             || (isHigh ? BacklogCheck.IsDraining(trial) : BacklogCheck.HasDrained(trial, recent.Rate / expected));
 
         // Until it has made up for the time of the fault, faster work may be catching up.
-        var mayCatchUp = isHigh && !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+        var mayCatchUp = isHigh && !trial.Phase.RestartsApps
             && trial.Baseline.GetSeries(signal, trial.Whole).Rate <= expected * Math.Sqrt(Tolerance);
         var isLasting = isSignificant && Compare(latest, normal.Dispersion) > 0 && !mayCatchUp;
         return new(
             CheckResult.Decide(isNormal, isLasting),
             $"{(isHigh ? "high" : "low")} rate of {signal}",
-            $"The rate of {signal} is {Units.Number(recent.Rate)} per second, against {Units.Number(expected)} without a fault.")
-        {
-            Cause = isHigh ? Multiplied : Reduced,
-        };
+            $"The rate of {signal} is {Units.Number(recent.Rate)} per second, against {Units.Number(expected)} without a fault.",
+            isHigh ? Multiplied : Reduced);
     }
 }

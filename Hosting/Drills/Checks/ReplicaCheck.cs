@@ -5,7 +5,17 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Checks that the app doesn't stay on a demoted primary. A client may reject writes itself, so the errors can stop.</summary>
 internal static class ReplicaCheck
 {
-    public static IEnumerable<CheckResult> Run(Trial trial)
+    public static IEnumerable<CheckResult> Run(Trial trial) => CheckWrites(trial).Concat(CheckMessages(trial));
+
+    private static IEnumerable<CheckResult> CheckMessages(Trial trial)
+    {
+        const string text = "It keeps publishing to a replica, which accepts the messages but doesn't forward them. "
+            + "Subscribers on the new primary miss them.";
+        double[] times = [.. trial.After.Samples.Where(one => one.Connections.ReplicaPublishes > 0).Select(one => one.Time)];
+        return times is [] ? [] : [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times)];
+    }
+
+    private static IEnumerable<CheckResult> CheckWrites(Trial trial)
     {
         if (trial.Last.Connections.OnReplica == 0
             || trial.Whole.Samples.LastOrDefault(sample => sample.Errors.Any(error => error.Code == "READONLY")) is not { } rejected)

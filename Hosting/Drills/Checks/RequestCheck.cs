@@ -32,7 +32,8 @@ internal static class RequestCheck
 
     private static CheckResult Check(Trial trial, string label, RequestBaseline normal)
     {
-        var results = Array.FindAll(trial.After.GetRequests(label), result => result.Status is not null || normal.IsBad(result));
+        var isLimited = RateLimitCheck.FindOwn(trial, label);
+        var results = Array.FindAll(trial.After.GetRequests(label), one => one.Status is null ? normal.IsBad(one) : !isLimited(one));
         var resumed = Array.Find(results, result => !normal.IsBad(result))?.Start;
         var relapse = results.LastOrDefault(result => normal.IsBad(result) && result.Start > resumed + Trial.LastingTime)?.Start;
         var hasRelapsed = normal.BadShare == 0 && trial.Now - relapse < RelapseTime;

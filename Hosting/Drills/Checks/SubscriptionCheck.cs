@@ -11,19 +11,29 @@ internal static class SubscriptionCheck
         "The app subscribes again without ending its earlier subscription, so it handles messages more than once.",
         "Subscribe only once if the client restores subscriptions itself. Otherwise, close the old subscriber when you create a new one.");
 
-    public static IEnumerable<CheckResult> Run(Trial trial) => CheckLost(trial).Concat(CheckDuplicated(trial));
+    public static IEnumerable<CheckResult> Run(Trial trial) => [.. CheckLost(trial), .. CheckDuplicated(trial), .. WarnOfUnused(trial)];
 
     public static bool IsAnyLost(Trial trial) => CheckLost(trial).Any(result => result.Status == CheckStatus.Fail);
 
+    /// <summary>Returns the subscriptions that a restarted app has had no reason to make yet.</summary>
+    private static IEnumerable<Signal> GetUnused(Trial trial) => trial.Phase.RestartsApps ? trial.Baseline.OnDemand : [];
+
+    private static IEnumerable<CheckResult> WarnOfUnused(Trial trial) =>
+        from signal in GetUnused(trial)
+        where !trial.Recent.Has(signal)
+        let text = $"{trial.App.Name}: SignalR subscribes on first use, so {trial.Phase.Scenario} didn't check its subscriptions. "
+            + "To check them, list a request that sends a message to the hub's clients."
+        select CheckResult.Warning("unused subscriptions", text);
+
     // If the number of subscriptions varies without a fault, one is enough.
     private static IEnumerable<CheckResult> CheckLost(Trial trial) =>
-        from one in trial.Baseline.Subscriptions
+        from one in trial.Baseline.Subscriptions.ExceptBy(GetUnused(trial), one => one.Key)
         let expected = one.Value.Min == one.Value.Max ? one.Value.Min : 1
         let counts = trial.Baseline.GetSeries(one.Key, trial.After).Waiting
         let text = $"It hasn't restored {one.Key}{(expected > 1 ? $": it has {counts.LastOrDefault()} of {expected}" : null)}."
         select trial.CheckState($"{one.Key}", text, counts.Select(count => count < expected)) with
         {
-            Cause = trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
+            Cause = trial.Phase.RestartsApps
                 ? KnownCauses.GivesUpAtStartup(trial.App.Profile, isSubscriptionLost: true)
                 : KnownCauses.LostSubscription(trial.App.Profile),
             Needs = Confirmation.Control,

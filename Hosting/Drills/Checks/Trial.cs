@@ -12,6 +12,9 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     /// <summary>The seconds after which a difference that could be chance no longer delays a pass.</summary>
     public const double DoubtTime = 20;
 
+    /// <summary>The number of samples in which an event must occur to count as lasting.</summary>
+    private const int LastingSamples = 3;
+
     public DrillTimeline Timeline => timeline;
 
     public AppTimeline App => app;
@@ -44,6 +47,19 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     /// <summary>Returns the number of recent seconds by which to judge something that resumed at the specified time.</summary>
     /// <remarks>The window grows, so that a lasting failure can't pass because of a few lucky seconds.</remarks>
     public double GetWindow(double resumed) => Math.Min(now - resumed, Math.Max(timeline.SettleTime, (now - resumed) / 2));
+
+    /// <summary>Checks that an event no longer recurs, given the times of the samples after the fault in which it occurred.</summary>
+    public CheckResult CheckEvents(string subject, string text, DrillCause? cause, IReadOnlyList<double> times)
+    {
+        var gap = times.Zip(times.Skip(1), (earlier, later) => later - earlier).Append(0).Max();
+        var isOver = now - times[^1] > Math.Min((2 * gap) + 1, DoubtTime);
+        return new(CheckResult.Decide(isOver, times.Count >= LastingSamples), subject, text, cause)
+        {
+            Since = times[^1],
+            Needs = Confirmation.None,
+            Role = FailureRole.RootCause,
+        };
+    }
 
     /// <summary>Checks a state that's either normal or abnormal in each sample after the fault.</summary>
     public CheckResult CheckState(string subject, string text, IEnumerable<bool> isAbnormal)

@@ -19,10 +19,8 @@ internal static class WorkerCheck
             yield return new(
                 CheckResult.Decide(processes >= expected, isLasting),
                 $"processes with {signal}",
-                $"Only {processes} of {expected} processes have resumed {signal}.")
-            {
-                Cause = RateCheck.Reduced,
-            };
+                $"Only {processes} of {expected} processes have resumed {signal}.",
+                RateCheck.Reduced);
 
             // A worker doesn't wait while it processes a job, so the peak of one period is compared with the median of the other.
             var (usual, most) = (normal.Runs.Min(GetMedianWaiting), normal.Runs.Max(run => run.Waiting.Max()));
@@ -31,10 +29,8 @@ internal static class WorkerCheck
             yield return new(
                 CheckResult.Decide(!isMore && (peak >= usual || peak == 0), isLasting),
                 $"{(isMore ? "more" : "fewer")} connections in {signal}",
-                $"The number of connections that wait in {signal} is {peak}, against {most} without a fault.")
-            {
-                Cause = isMore ? RateCheck.Multiplied : RateCheck.Reduced,
-            };
+                $"The number of connections that wait in {signal} is {peak}, against {most} without a fault.",
+                isMore ? RateCheck.Multiplied : RateCheck.Reduced);
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class TrialRun(DrillSession session, Judge judge, DrillOptions o
 
     private double Now => session.Recorder.Now;
 
-    /// <summary>Runs the trial, and returns whether every app recovered.</summary>
+    /// <summary>Runs the trial, and returns whether the apps are ready for the next one without a restart.</summary>
     public async Task<bool> RunAsync(Scenario scenario, CancellationToken cancellationToken)
     {
         var context = CreateContext(cancellationToken);
@@ -52,7 +52,8 @@ internal sealed class TrialRun(DrillSession session, Judge judge, DrillOptions o
         var failed = session.Apps.Where(app => phase.Proof is not null && judge.GetBaseline(app.Timeline).IsRunning)
             .Select(app => (App: app, Assessment: judge.Assess(app.Timeline, phase))).Where(one => !one.Assessment.HasRecovered).ToList();
         failed.ForEach(one => one.App.IsManaged |= Obstacles.FindForFailure(judge, one.Assessment) is null);
-        return phase.Proof is not null && failed.Count == 0;
+        var mayLackSubscriptions = phase.RestartsApps && judge.Timeline.Apps.Any(app => judge.GetBaseline(app).OnDemand.Any());
+        return phase.Proof is not null && failed.Count == 0 && !mayLackSubscriptions;
     }
 
     private ScenarioContext CreateContext(CancellationToken cancellationToken)

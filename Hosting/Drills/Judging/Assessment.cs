@@ -1,6 +1,5 @@
 using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Checks;
-using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Judging;
 
@@ -9,17 +8,19 @@ internal sealed record Problem(DrillCause Cause, IReadOnlyList<CheckResult> Fail
 {
     public bool IsExit => Failures[0].Role == FailureRole.Exit;
 
+    public bool IsHarm => Failures[0].Role == FailureRole.Harm;
+
     public bool IsCertain => Failures.Any(failure => failure.Needs == Confirmation.None);
 }
 
-/// <summary>Holds the results of all checks for one app, at one point in a phase.</summary>
-internal sealed class Assessment
+/// <summary>Holds the results of the checks for one app, at one point in a phase.</summary>
+internal sealed record Assessment
 {
     public Assessment(Trial trial)
     {
         // An app that is down fails every other check too.
         var isDown = trial.Last.IsDown || trial.Recent.Samples.Length == 0;
-        Results = [.. isDown ? ExitCheck.Run(trial) : CheckList.All.SelectMany(check => check(trial))];
+        Results = [.. isDown ? ExitCheck.Run(trial) : CheckList.Recovery.SelectMany(check => check(trial))];
 
         // Assessments are kept, so this one doesn't hold on to the indexes that the checks have built.
         Trial = new(trial.Timeline, trial.App, trial.Baseline, trial.Phase, trial.Now);
@@ -32,11 +33,15 @@ internal sealed class Assessment
 
     public Trial Trial { get; }
 
-    public IReadOnlyList<CheckResult> Results { get; }
+    public IReadOnlyList<CheckResult> Results { get; private init; }
 
-    /// <summary>Gets the failures that persist, which don't include an exit.</summary>
+    /// <summary>Gets what users saw, or null if <see cref="WithImpact"/> hasn't measured it.</summary>
+    public DrillImpact? Impact { get; private init; }
+
+    /// <summary>Gets the failures that keep the app from recovering.</summary>
     public IReadOnlyList<CheckResult> Failures { get; }
 
+    /// <summary>Gets the undecided results that keep the app from recovering.</summary>
     public IReadOnlyList<CheckResult> Doubts { get; }
 
     /// <summary>Gets the time at which the app recovered, or null if it hasn't behaved normally for long enough.</summary>
@@ -47,25 +52,35 @@ internal sealed class Assessment
     /// <summary>Gets a value indicating whether the app has neither recovered nor failed.</summary>
     public bool IsUndecided => !HasRecovered && Failures.Count == 0;
 
-    /// <summary>Gets the failures, including any exit, grouped by cause.</summary>
-    public IReadOnlyList<Problem> Problems => field ??= [.. GroupByCause()];
+    /// <summary>Gets all failures, grouped by cause.</summary>
+    public IEnumerable<Problem> Problems => Results.Where(result => result.Status == CheckStatus.Fail)
+        .OrderBy(result => result.Role == FailureRole.Exit)
+        .GroupBy(failure => (Cause: GetCause(failure) ?? UnknownCause, IsHarm: failure.Role == FailureRole.Harm))
+        .Select(same => new Problem(same.Key.Cause, [.. same]));
+
+    private DrillCause UnknownCause => Trial.Phase.RestartsApps
+        ? KnownCauses.GivesUpAtStartup(Trial.App.Profile, isSubscriptionLost: false)
+        : KnownCauses.Unknown(Trial.App.Profile, Trial.Phase.Scenario ?? string.Empty);
 
     public bool Fails(string subject) => Results.Any(result => result.Status == CheckStatus.Fail && result.Subject == subject);
 
-    private IEnumerable<Problem> GroupByCause()
+    /// <summary>Adds the impact and the results of its checks. They can't be cached, because a request can outlast its trial.</summary>
+    public Assessment WithImpact(DrillOptions options)
     {
-        var unknown = Trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps)
-            ? KnownCauses.GivesUpAtStartup(Trial.App.Profile, isSubscriptionLost: false)
-            : KnownCauses.Unknown(Trial.App.Profile, Trial.Phase.Scenario ?? string.Empty);
-        var main = Failures.FirstOrDefault(failure => failure is { Role: FailureRole.RootCause, Cause: not null })
-            ?? Failures.FirstOrDefault(failure => failure.Role == FailureRole.Symptom);
+        var impact = Impacts.Measure(this);
+        return this with { Impact = impact, Results = [.. Results, .. CheckList.Impact.SelectMany(run => run(Trial, impact, options))] };
+    }
+
+    private DrillCause? GetCause(CheckResult failure)
+    {
+        var main = Failures.FirstOrDefault(one => one is { Role: FailureRole.RootCause, Cause: not null })
+            ?? Failures.FirstOrDefault(one => one.Role == FailureRole.Symptom);
+        if (failure.Role != FailureRole.Symptom)
+        {
+            return failure.Cause ?? main?.Cause;
+        }
 
         // One symptom doesn't explain failing requests or health checks, so accepting it mustn't accept those too.
-        DrillCause? GetCause(CheckResult failure) => failure.Role != FailureRole.Symptom ? failure.Cause ?? main?.Cause
-            : main!.Role == FailureRole.Symptom && failure.Needs == Confirmation.None ? failure.Cause
-            : main.Cause;
-        return Results.Where(result => result.Status == CheckStatus.Fail).OrderBy(result => result.Role == FailureRole.Exit)
-            .GroupBy(failure => GetCause(failure) ?? unknown)
-            .Select(same => new Problem(same.Key, [.. same]));
+        return main!.Role == FailureRole.Symptom && failure.Needs == Confirmation.None ? failure.Cause : main.Cause;
     }
 }

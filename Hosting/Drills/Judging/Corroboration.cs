@@ -19,6 +19,9 @@ internal enum Support
     Contradicted,
 }
 
+/// <summary>Holds a problem, the trial that shows it best, and its support.</summary>
+internal sealed record Occurrence(Assessment Assessment, Problem Problem, Support Support);
+
 /// <summary>Weighs an app's problem against its other trials and its control runs. One run can confirm several problems.</summary>
 internal sealed class Corroboration(Judge judge, AppTimeline app)
 {
@@ -28,27 +31,62 @@ internal sealed class Corroboration(Judge judge, AppTimeline app)
     private readonly Assessment[] _trials = [.. judge.GetTrials(app)];
     private readonly Assessment[] _controls = [.. judge.GetControls(app)];
 
-    public Support GetSupport(Problem problem) => problem.IsCertain ? Support.Confirmed : GetEffects(problem).Min(GetSupport);
+    private double LongestHealthyRun => _controls.Concat(_trials.Where(trial => trial.HasRecovered)).Max(run => app.GetAge(run.Trial.Now));
+
+    /// <summary>Returns each problem in a scenario's tries once. A shorter second try can show fewer failures, or another cause.</summary>
+    public Occurrence[] Weigh(Assessment[] tries)
+    {
+        var all = tries.SelectMany(FindProblems, (one, problem) => new Occurrence(one, problem, GetSupport(problem))).ToArray();
+        return
+        [
+            .. from one in all
+               let subjects = one.Problem.Failures.Select(failure => failure.Subject)
+               let first = all.First(other => other.Problem.Failures.Any(failure => subjects.Contains(failure.Subject)))
+               group one by first.Problem.Cause.Id into same
+               let best = same.MinBy(one => one.Support)!
+               let added = same.SelectMany(one => one.Problem.Failures).Where(failure => !best.Assessment.Fails(failure.Subject))
+               orderby best.Problem.IsHarm, best.Problem.IsExit
+               select best with { Problem = best.Problem with { Failures = [.. best.Problem.Failures, .. added] } },
+        ];
+    }
 
     /// <summary>Determines whether a problem needs no second trial, because it's certain or has already appeared twice.</summary>
     public bool IsReproduced(Problem problem) => problem.IsCertain || GetEffects(problem).Any(IsReproduced);
 
-    /// <summary>Returns the seconds for which the app must run without a fault to confirm a problem, or null if it has.</summary>
-    public double? GetControlAge(Problem problem) =>
-        GetEffects(problem).Where(failure => GetSupport(failure) == Support.NeedsControl).Min(one => (double?)GetControlAge(one));
+    public bool NeedsRepetition(Assessment[] tries, Occurrence[] problems) => tries is [var only]
+        && (IsUndecided(only) || problems.Any(one => one.Support != Support.Contradicted && !IsReproduced(one.Problem)));
+
+    /// <summary>Returns the seconds for which the app must run without a fault to settle a scenario, or null if it needn't.</summary>
+    public double? GetControlAge(Assessment[] tries, Occurrence[] problems)
+    {
+        var ages =
+            from one in problems
+            where one.Support == Support.NeedsControl
+            let effects = GetEffects(one.Problem).Where(failure => GetSupport(failure) == Support.NeedsControl)
+            select effects.Min(failure => (double?)GetControlAge(failure));
+        return ages.Max() ?? (IsUndecided(tries[^1]) && _controls.Length == 0 ? 0 : null);
+    }
 
     /// <summary>Returns the failures that a control run could show too. A root cause, such as a silent connection, needs a fault.</summary>
     private static IReadOnlyList<CheckResult> GetEffects(Problem problem) =>
         problem.Failures.Where(failure => failure.Role == FailureRole.Symptom).ToArray() is [_, ..] symptoms ? symptoms : problem.Failures;
 
-    private Support GetSupport(CheckResult failure)
+    /// <summary>Returns a trial's problems. If something else explains why the app didn't recover, only an exit or harm counts.</summary>
+    private IEnumerable<Problem> FindProblems(Assessment one) => Obstacles.FindForFailure(judge, one) is null
+        ? one.Problems
+        : one.Problems.Where(problem => problem.IsHarm || (problem.IsExit && one.Trial.Baseline.IsRunning));
+
+    private bool IsUndecided(Assessment one) => one.IsUndecided && Obstacles.FindForFailure(judge, one) is null;
+
+    private Support GetSupport(Problem problem) => problem.IsCertain ? Support.Confirmed : GetEffects(problem).Min(GetSupport);
+
+    private Support GetSupport(CheckResult failure) => failure switch
     {
-        var healthy = _controls.Concat(_trials.Where(trial => trial.HasRecovered));
-        return _controls.Any(control => control.Fails(failure.Subject) || control.Trial.Last.IsDown) ? Support.Contradicted
-            : _controls.Length == 0 || healthy.Max(run => app.GetAge(run.Trial.Now)) < GetControlAge(failure) ? Support.NeedsControl
-            : failure.Needs == Confirmation.ControlAndRepetition && !IsReproduced(failure) ? Support.NeedsRepetition
-            : Support.Confirmed;
-    }
+        _ when _controls.Any(control => control.Fails(failure.Subject) || control.Trial.Last.IsDown) => Support.Contradicted,
+        _ when _controls.Length == 0 || LongestHealthyRun < GetControlAge(failure) => Support.NeedsControl,
+        { Needs: Confirmation.ControlAndRepetition } when !IsReproduced(failure) => Support.NeedsRepetition,
+        _ => Support.Confirmed,
+    };
 
     private bool IsReproduced(CheckResult failure) => _trials.Count(trial => trial.Fails(failure.Subject)) > 1;
 

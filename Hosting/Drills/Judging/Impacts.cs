@@ -25,14 +25,17 @@ internal static class Impacts
     public static DrillImpact Measure(Assessment assessment)
     {
         var (trial, phase) = (assessment.Trial, assessment.Trial.Phase);
-        var lastNoticed = trial.Baseline.Requests.Where(one => one.Value is { FailedShare: 0, SlowShare: 0 })
-            .SelectMany(one => trial.Whole.GetRequests(one.Key).Where(result => one.Value.IsFailed(result) || one.Value.IsSlow(result)))
-            .Select(result => result.Start);
-        var end = lastNoticed.Concat([assessment.RecoveredAt ?? trial.Now, phase.Start + MinSeconds]).Max();
-        DrillRequestImpact[] requests =
-            [.. trial.Baseline.Requests.Select(one => Measure(trial, one.Key, trial.App.Requests[one.Key], one.Value, end))];
+        var noticed =
+            from one in trial.Baseline.Requests
+            where one.Value is { FailedShare: 0, SlowShare: 0 }
+            let isLimited = RateLimitCheck.FindOwn(trial, one.Key)
+            from result in trial.Whole.GetRequests(one.Key)
+            where (one.Value.IsFailed(result) || one.Value.IsSlow(result)) && !isLimited(result)
+            select result.Start;
+        var end = noticed.Concat([assessment.RecoveredAt ?? trial.Now, phase.Start + MinSeconds]).Max();
+        DrillRequestImpact[] requests = [.. trial.Baseline.Requests.Select(one => Measure(trial, one.Key, one.Value, end))];
         var health = trial.App.HealthChecks.LastOrDefault(check => check.End <= trial.Baseline.First.End) is { IsSuccess: true } normal
-            ? Measure(trial, "Health check", trial.App.HealthChecks, new([normal]), end)
+            ? Measure(trial, "Health check", trial.App.HealthChecks, new([normal]), GetReadyTime(trial, trial.App.HealthChecks), end)
             : null;
         health = health is null ? null : health with { IsAffected = health.Failed > 0 };
         return new()
@@ -48,32 +51,45 @@ internal static class Impacts
         };
     }
 
-    private static DrillRequestImpact Measure(Trial trial, string label, List<RequestResult> all, RequestBaseline normal, double end)
+    /// <summary>Measures a request without the results that the app's own rate limit or its warm-up explains.</summary>
+    private static DrillRequestImpact Measure(Trial trial, string label, RequestBaseline normal, double end)
+    {
+        var all = trial.App.Requests[label];
+        var limited = all.Where(one => one.Start >= trial.Phase.Start).Where(RateLimitCheck.FindOwn(trial, label)).ToArray();
+        var ready = GetReadyTime(trial, all);
+        var impact = Measure(trial, label, [.. all.Except(limited).Except(GetWarmUp(trial, all, normal))], normal, ready, end);
+        return impact with { RateLimited = limited.Count(result => result.Start <= end) };
+    }
+
+    private static DrillRequestImpact Measure(
+        Trial trial, string label, List<RequestResult> all, RequestBaseline normal, double ready, double end)
     {
         static int GetMilliseconds(double seconds) => (int)Math.Round(seconds * 1000);
-        var (start, ready) = (trial.Phase.Start, GetReadyTime(trial, all));
-        RequestResult[] counted = [.. all.Where(result => result.Start >= ready && result.Start <= end).OrderBy(result => result.Duration)];
-        var (failed, slow) = (counted.Count(normal.IsFailed), counted.Count(normal.IsSlow));
-        var heldUp = counted.Count(result => !normal.IsFailed(result) && result.Wait > normal.MaxWait + MinHoldUp
+        var start = trial.Phase.Start;
+        var due = all.FindAll(result => result.Start >= ready && result.Start <= end);
+        RequestResult[] sent = [.. due.Where(result => !result.IsSkipped).OrderBy(result => result.Duration)];
+        var slow = sent.Count(normal.IsSlow);
+        var heldUp = sent.Count(result => !normal.IsFailed(result) && result.Wait > normal.MaxWait + MinHoldUp
             && result.Start < trial.Phase.FaultEnd && result.Start + result.Wait > trial.Phase.FaultEnd);
         return new()
         {
             Request = label,
-            IsAffected = heldUp > 0 || failed > normal.GetExpected(normal.FailedShare, counted.Length, Deviations)
-                || slow > normal.GetExpected(normal.SlowShare, counted.Length, Deviations)
-                || counted.Any(result => result.Duration > Math.Max(normal.SlowAfter, 2 * normal.Max)),
-            Sent = counted.Length,
-            Failed = failed,
+            IsAffected = heldUp > 0 || due.Count(normal.IsFailed) > normal.GetExpected(normal.FailedShare, due.Count, Deviations)
+                || slow > normal.GetExpected(normal.SlowShare, due.Count, Deviations)
+                || sent.Any(result => result.Duration > Math.Max(normal.SlowAfter, 2 * normal.Max)),
+            Sent = sent.Length,
+            NotSent = due.Count - sent.Length,
+            Failed = sent.Count(normal.IsFailed),
             Slow = slow,
             HeldUp = heldUp,
             BaselineMilliseconds = GetMilliseconds(normal.Median),
-            MedianMilliseconds = GetMilliseconds(counted.ElementAtOrDefault(counted.Length / 2)?.Duration ?? 0),
-            MaxMilliseconds = GetMilliseconds(counted.LastOrDefault()?.Duration ?? 0),
+            MedianMilliseconds = GetMilliseconds(sent.ElementAtOrDefault(sent.Length / 2)?.Duration ?? 0),
+            MaxMilliseconds = GetMilliseconds(sent.LastOrDefault()?.Duration ?? 0),
             Points =
             [
                 .. from result in all
                    where result.Start >= start - MinSeconds && result.Start <= Math.Min(trial.Now, start + MaxChartSeconds)
-                   where result.End < start || result.Start >= ready
+                   where (result.End < start || result.Start >= ready) && !result.IsSkipped
                    select new DrillRequestPoint(
                        Math.Round(result.Start - start, 2),
                        GetMilliseconds(result.Duration),
@@ -84,10 +100,24 @@ internal static class Impacts
         };
     }
 
+    /// <summary>
+    /// Returns the first requests of a restarted app that were only about as slow as after a start with a healthy Redis. The app must
+    /// then have become fast while Redis was still down, because it may otherwise have been waiting for Redis.
+    /// </summary>
+    private static IEnumerable<RequestResult> GetWarmUp(Trial trial, List<RequestResult> all, RequestBaseline normal)
+    {
+        var during = all.FindAll(result => result.IsSuccess && result.Start >= trial.Phase.Start && result.End < trial.Phase.FaultEnd);
+        var warm = trial.Phase.RestartsApps ? during.Find(result => !normal.IsSlow(result)) : null;
+        var slowest = trial.Timeline.GetCompleted(PhaseKind.Startup)
+            .SelectMany(start => trial.App.Requests.Keys.SelectMany(trial.App.GetPeriod(start.Start, start.End!.Value).GetRequests))
+            .Where(result => result.IsSuccess).Max(result => (double?)result.Duration);
+        return during.Where(result => result.Start < warm?.Start && result.Duration <= StartTolerance * slowest);
+    }
+
     /// <summary>Returns the time from which requests count. If the scenario restarts the apps, their normal downtime doesn't.</summary>
     private static double GetReadyTime(Trial trial, List<RequestResult> all)
     {
-        if (!trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps))
+        if (!trial.Phase.RestartsApps)
         {
             return trial.Phase.Start;
         }
@@ -105,7 +135,7 @@ internal static class Impacts
 
     private static IEnumerable<string> Summarize(DrillRequestImpact[] requests, DrillRequestImpact? health)
     {
-        foreach (var request in requests.Where(one => one.IsAffected && (one.HeldUp == 0 || one.Failed + one.Slow > 0)))
+        foreach (var request in requests.Where(one => one.IsAffected && (one.HeldUp + one.NotSent == 0 || one.Failed + one.Slow > 0)))
         {
             var (sent, were) = (Units.Count(request.Sent, "request"), request.Slow == 1 ? "was" : "were");
             var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"
@@ -117,10 +147,9 @@ internal static class Impacts
                 + Mention(request, RequestResult.Stale, " The user saw stale data.");
         }
 
-        foreach (var request in requests.Where(request => request.HeldUp > 0))
+        foreach (var sentence in requests.SelectMany(DescribeUnmeasured))
         {
-            yield return $"{request.Request}: earlier steps held up {request.HeldUp} of {Units.Count(request.Sent, "request")} until the "
-                + "fault had ended.";
+            yield return sentence;
         }
 
         if (!requests.Any(request => request.IsAffected))
@@ -136,6 +165,14 @@ internal static class Impacts
             yield return $"{health.Failed} of {Units.Count(health.Sent, "health check")} failed.";
         }
     }
+
+    /// <summary>Describes the requests that didn't meet the fault.</summary>
+    private static IEnumerable<string> DescribeUnmeasured(DrillRequestImpact one) => new (int Count, string Text)[]
+    {
+        (one.HeldUp, $"earlier steps held up {one.HeldUp} of {Units.Count(one.Sent, "request")} until the fault had ended"),
+        (one.NotSent, $"earlier steps kept {Units.Count(one.NotSent, "request")} from being sent"),
+        (one.RateLimited, $"the counts leave out {Units.Count(one.RateLimited, "request")} that the app's own rate limit prevented (429)"),
+    }.Where(reason => reason.Count > 0).Select(reason => $"{one.Request}: {reason.Text}.");
 
     private static string? Mention(DrillRequestImpact request, string status, string sentence) =>
         request.Points.Any(point => point.Status == status) ? sentence : null;

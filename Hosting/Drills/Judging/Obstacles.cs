@@ -32,20 +32,23 @@ internal static class Obstacles
         // An app that reads keys probably writes them too, for example after a cache miss. One that only uses channels may not.
         var needsWrites = traits.HasFlag(ScenarioTraits.AffectsOnlyWrites)
             && (app.Signals.Exists(signal => signal.IsStored) || baseline.Watched.Any(signal => signal.Kind == SignalKind.Read));
-        return !baseline.WatchesRedis ? "There was nothing to watch: no Redis command or subscription recurred in the baseline."
-            : needsWrites && !baseline.WatchesWrites
-                ? "This scenario affects only writes, and no write recurred in the baseline."
-                    + (options.IsStandalone
-                        ? null
-                        : " List a request that writes, increase the baseline, or accept this if the app only reads.")
-            : null;
+        const string advice = " List a request that writes, increase the baseline, or accept this if the app only reads.";
+        return baseline switch
+        {
+            { WatchesRedis: false } => "There was nothing to watch: no Redis command or subscription recurred in the baseline.",
+            { WatchesWrites: false } when needsWrites =>
+                "This scenario affects only writes, and no write recurred in the baseline." + (options.IsStandalone ? null : advice),
+            _ when traits.HasFlag(ScenarioTraits.RestartsApps) && !baseline.Watched.Except(baseline.OnDemand).Any() =>
+                "There was nothing to watch: SignalR subscribes on first use, and no request uses a hub.",
+            _ => null,
+        };
     }
 
     /// <summary>Returns any other reason that an app's recovery isn't a pass, or null if there is none.</summary>
     public static string? FindForPass(Judge judge, Trial trial)
     {
         var (app, baseline) = (trial.App, trial.Baseline);
-        var affectsRunningApps = !trial.Phase.Traits.HasFlag(ScenarioTraits.RestartsApps);
+        var affectsRunningApps = !trial.Phase.RestartsApps;
         return trial.Phase.MissedBy.Contains(app.Name) ? "It didn't try to connect while Redis was down."
             : affectsRunningApps && trial.Before.Samples is [.., { IsDown: true }]
                 ? "It had exited just before the fault. Check its console log."

@@ -93,6 +93,7 @@ internal sealed class ClientRecorder(
     {
         var bySilence = _clients.Where(one => one.Value.Owner == app).ToLookup(one => one.Key.IsSilent);
         var (working, silent) = (bySilence[false].ToList(), bySilence[true].ToList());
+        var demoted = working.FindAll(one => one.Value.Server is { } server && server != getServer(one.Key.Port));
         lock (app.Gate)
         {
             working.ForEach(one => one.Value.Tap!.CountWaiting());
@@ -100,9 +101,10 @@ internal sealed class ClientRecorder(
             {
                 Silent = silent.Count,
                 SilentSubscribers = silent.Count(one => one.Value.Tap!.Subscriptions.Any()),
-                OnReplica = working.Count(one =>
-                    one.Value.Tap!.IsOnReplica || (one.Value.Server is { } to && to != getServer(one.Key.Port))),
+                OnReplica = working.Where(one => one.Value.Tap!.IsOnReplica).Union(demoted).Count(),
+                ReplicaPublishes = demoted.Sum(one => one.Value.Tap!.Publishes),
             };
+            working.ForEach(one => one.Value.Tap!.Publishes = 0);
             return app.AddTo(sample with { Connections = connections }, signals);
         }
     }

@@ -50,6 +50,9 @@ internal sealed class ConnectionTap
     /// <summary>Gets a value indicating whether the server has rejected a write because it's a replica.</summary>
     public bool IsOnReplica { get; private set; }
 
+    /// <summary>Gets or sets the number of messages published since the last sample. The caller must hold the traffic's lock.</summary>
+    public int Publishes { get; set; }
+
     /// <summary>Gets the current subscriptions. The caller must hold the traffic's lock.</summary>
     public IEnumerable<Signal> Subscriptions => _subscriptions.Values.OfType<Activity>().Select(activity => activity.Signal);
 
@@ -189,6 +192,7 @@ internal sealed class ConnectionTap
         }
 
         _isWaitTrusted |= request.CanBlock;
+        Publishes += request.Name is "PUBLISH" or "SPUBLISH" ? 1 : 0;
         _traffic.Count(activity, _process, signal.IsDeletion ? request.Arguments : 1);
         if (request.IsPoll ? !IsEmpty(reply) : signal.Kind == SignalKind.Read && IsEmpty(reply))
         {

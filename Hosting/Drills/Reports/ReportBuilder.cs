@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -32,7 +33,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         var (outcome, summary) = Conclude(results, abortReason);
         var affected = results.Where(result => result.Impact is { IsAffected: true }).DistinctBy(result => result.Scenario).Count();
         var causes = verdicts.SelectMany(verdict => verdict.Causes).Distinct()
-            .Select(cause => cause == Budgets.Exceeded ? Recommendations.ForBudgets(Apps, results) : cause);
+            .Select(cause => cause == BudgetCheck.Exceeded ? Recommendations.ForBudgets(Apps, results) : cause);
         return new()
         {
             Name = name,

@@ -65,4 +65,8 @@ internal sealed record Phase(PhaseKind Kind, double Start)
 
     /// <summary>Gets the time at which each app is judged, keyed by name.</summary>
     public Dictionary<string, double> VerdictTimes { get; init; } = [];
+
+    internal bool RestartsApps => Traits.HasFlag(ScenarioTraits.RestartsApps);
+
+    internal bool LosesData => Traits.HasFlag(ScenarioTraits.LosesData);
 }

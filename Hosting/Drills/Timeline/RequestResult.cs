@@ -30,6 +30,9 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
     /// <summary>The end of a status that's caused by another request, to which the app didn't respond.</summary>
     public const string NoResponse = "gets no response";
 
+    /// <summary>The end of a status that's caused by another request, which a rate limit rejected.</summary>
+    public const string RateLimited = "returns 429";
+
     /// <summary>Gets the seconds after <see cref="Start"/> for which the request waited for earlier steps of its journey.</summary>
     public double Wait { get; init; }
 
@@ -39,13 +42,15 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
 
     internal bool HasStatusCode => Status is [>= '1' and <= '5', _, _];
 
-    internal bool IsSkipped => HasPrefix(Skipped);
+    internal bool IsSkipped => Status?.StartsWith(Skipped, StringComparison.Ordinal) == true;
 
-    internal bool LacksSession => Status is SignedOut or NeedsLogin || HasPrefix(CannotSignIn);
+    internal bool IsRateLimited => Status is "429" || Mentions(RateLimited);
 
-    /// <summary>Gets a value indicating whether the app responded, either to this request or to the one that prevented it.</summary>
-    internal bool IsResponse => HasStatusCode || Status is Completed or Stale or LacksText
-        || ((LacksSession || IsSkipped) && !Status!.EndsWith(NoResponse, StringComparison.Ordinal));
+    internal bool LacksSession => Status is NeedsLogin || Mentions(SignedOut) || Mentions(CannotSignIn);
 
-    private bool HasPrefix(string prefix) => Status?.StartsWith(prefix, StringComparison.Ordinal) == true;
+    /// <summary>Gets a value indicating whether the app responded. For a request that wasn't sent, the earlier step decides.</summary>
+    internal bool IsResponse =>
+        HasStatusCode || Status is Completed or Stale or LacksText || ((LacksSession || IsSkipped) && !Mentions(NoResponse));
+
+    private bool Mentions(string phrase) => Status?.Contains(phrase, StringComparison.Ordinal) == true;
 }

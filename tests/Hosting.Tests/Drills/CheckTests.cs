@@ -18,6 +18,9 @@ public sealed class CheckTests
         ["changes the keys"] = _ => new() { Writes = 0, Other = (Write with { Pattern = "*" }, 4) },
         ["only counts errors"] = _ => new() { Writes = 0, Other = (new(SignalKind.Write, "INCR", "errors"), 4) },
         ["stays on a replica"] = time => new() { Writes = 0, Error = time < 0 ? "READONLY" : null, State = Has(new(1, OnReplica: 1)) },
+        ["publishes to a replica"] = time => new() { State = Has(new(1, OnReplica: 1, ReplicaPublishes: time % 4 == 0 ? 1 : 0)) },
+        ["stops publishing to a replica"] = time => new() { State = Has(new(1, OnReplica: 1, ReplicaPublishes: time < 9 ? 1 : 0)) },
+        ["is always rate limited"] = time => new() { Status = time > 2 ? "429" : "200" },
         ["stays silent"] = _ => new() { Writes = 0, State = Has(new(1, Silent: 1)) },
         ["keeps connecting"] = _ => new() { State = Has(new(1, Opened: 2)) },
         ["misses a script"] = time => new() { Error = time % 2 == 0 ? "NOSCRIPT" : null },
@@ -44,6 +47,8 @@ public sealed class CheckTests
     [InlineData("changes the keys", "wrong-keys", "SET on *")]
     [InlineData("only counts errors", "unknown", "has stopped")]
     [InlineData("stays on a replica", "stays-on-replica", "READONLY")]
+    [InlineData("publishes to a replica", "stays-on-replica", "keeps publishing")]
+    [InlineData("is always rate limited", "unknown", "returns 429")]
     [InlineData("stays silent", "ignores-silence", "silent")]
     [InlineData("keeps connecting", "keeps-connecting", "4 per second")]
     [InlineData("misses a script", "missing-script", "NOSCRIPT")]
@@ -67,6 +72,7 @@ public sealed class CheckTests
 
     [Theory]
     [InlineData("catches up")]
+    [InlineData("stops publishing to a replica")]
     [InlineData("changes the command")]
     [InlineData("keeps idle connections")]
     public void A_harmless_difference_passes(string app) => new SimulatedDrill().Trial(Apps[app]).Report.AssertPassed();
@@ -79,6 +85,32 @@ public sealed class CheckTests
 
         new SimulatedDrill(_ => masked).Trial(DrillScenario.DownAtStartup, _ => mixed).Report.AssertPassed();
         new SimulatedDrill(_ => mixed).Trial(DrillScenario.DownAtStartup, _ => masked).Report.AssertPassed();
+    }
+
+    [Theory]
+    [InlineData("down-at-startup", "ChatHub:internal:groups", false, null)]
+    [InlineData("down-at-startup", "ChatHub:internal:groups", true, "gives-up-at-startup")]
+    [InlineData("down-at-startup", "FusionCache.Backplane", false, "gives-up-at-startup")]
+    [InlineData("outage", "ChatHub:internal:groups", false, "lost-subscription")]
+    public void Only_an_unused_hub_may_lack_its_subscription_after_a_start(string name, string channel, bool publishes, string? cause)
+    {
+        var (scenario, publish) = (DrillScenario.Parse(name)[0], new Signal(SignalKind.Write, "PUBLISH", "ChatHub:all"));
+        var normal = new Behavior { Channel = News with { Pattern = channel }, Other = (publish, publishes ? 1 : 0) };
+
+        var report = new SimulatedDrill(_ => normal).Trial(scenario, _ => normal with { Subscriptions = 0 }).Control().Report;
+
+        report.AssertResults(cause is null ? [] : [$"api {name} Failed {cause}"]);
+        Assert.Equal(cause is null, report.Warnings.Any(warning => warning.Contains("first use", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void An_app_with_only_an_unused_hub_is_not_covered_at_startup()
+    {
+        var idle = new Behavior { Writes = 0, Reads = 0, Channel = News with { Pattern = "ChatHub:internal:groups" } };
+
+        var drill = new SimulatedDrill(_ => idle).Trial(DrillScenario.DownAtStartup, _ => idle with { Subscriptions = 0 });
+
+        Assert.True(drill.Result.IsUncovered);
     }
 
     [Fact]

@@ -47,6 +47,23 @@ public sealed class DrillFindingTests
     }
 
     [Fact]
+    public async Task Publishing_to_a_demoted_primary_is_a_finding_that_both_fixes_remove()
+    {
+        await using var application = await DrilledApplication.StartAsync(cache =>
+        {
+            cache.AsProcess().AddOrders("plain", "subscriber");
+            cache.AddOrders("fixed", "subscriber", "fixed");
+            cache.AddOrders("resilient", "subscriber", "resilient");
+        });
+
+        var report = await application.DrillAsync(
+            [DrillScenario.DemotedPrimary], options => options.RecoveryTimeout = TimeSpan.FromSeconds(20));
+
+        report.AssertResults("plain demoted-primary Failed stays-on-replica");
+        Message.Names($"{report}", "keeps publishing to a replica", "QuitOnReadOnlyAsync");
+    }
+
+    [Fact]
     [Trait("Tier", "Nightly")]
     public async Task A_replica_that_exits_without_Redis_is_reported()
     {

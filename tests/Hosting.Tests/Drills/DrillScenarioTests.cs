@@ -16,6 +16,8 @@ public sealed class DrillScenarioTests
     /// <summary>The duration of the baseline. Each third has three writes, so one late write doesn't make the traffic irregular.</summary>
     private static readonly TimeSpan Baseline = TimeSpan.FromSeconds(9);
 
+    private static readonly string[] SkippedOnOneServer = ["primary-crash", "node-replacement"];
+
     [Fact]
     public async Task A_client_with_TLS_receives_the_real_error_of_each_scenario()
     {
@@ -47,7 +49,7 @@ public sealed class DrillScenarioTests
 
         // A scenario passes only if it proves that its fault took effect.
         report.AssertResults("(traffic) harmless Inconclusive");
-        Assert.Equal(9, report.Scenarios.Count(scenario => scenario.Proof is not null));
+        Assert.Equal([.. SkippedOnOneServer, "harmless"], report.Scenarios.Where(one => one.Proof is null).Select(one => one.Name));
         Assert.True(report.Results.Single(result => result.Scenario == "slow-redis").Impact!.IsAffected);
         Message.Names(string.Join('\n', errors), "READONLY", "LOADING", "OOM", "WRONGPASS");
         Assert.Contains(report.Warnings, warning => warning.Contains("empty-restart: kept.", StringComparison.Ordinal));
@@ -56,7 +58,7 @@ public sealed class DrillScenarioTests
 
     [Fact]
     public Task A_cluster_survives_a_crash_and_the_replacement_of_a_node() => AssertRedisLibPassesAsync(
-        2,
+        skipped: [],
         builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>
         {
             (drill.Baseline, drill.OutageDuration) = (Baseline, 3 * Shortest);
@@ -79,36 +81,37 @@ public sealed class DrillScenarioTests
     }
 
     [Theory]
-    [InlineData(RedisMode.MasterReplica, 8)]
-    [InlineData(RedisMode.Sentinel, 8)]
-    [InlineData(RedisMode.Cluster, 9)]
-    [InlineData(RedisMode.Raft, 8)]
-    [InlineData(null, 9)]
+    [InlineData(RedisMode.MasterReplica, "node-replacement")]
+    [InlineData(RedisMode.Sentinel, "node-replacement")]
+    [InlineData(RedisMode.Cluster)]
+    [InlineData(RedisMode.Raft, "node-replacement")]
+    [InlineData(null, new string[0])]
     [Trait("Tier", "Nightly")]
-    public Task RedisLib_passes_every_scenario_that_applies_to_a_topology(RedisMode? mode, int scenarios) => AssertRedisLibPassesAsync(
-        scenarios,
+    public Task RedisLib_passes_every_scenario_of_a_topology(RedisMode? mode, params string[] skipped) => AssertRedisLibPassesAsync(
+        ["demoted-primary", "empty-restart", .. skipped],
         builder => (mode is { } known ? TestTopologies.Add(builder, known) : builder.AddAzureManagedRedisEmulator("cache"))
             .WithSpareNodes(1));
 
     [Fact]
     [Trait("Tier", "Nightly")]
-    public Task Every_scenario_works_on_RaftNode() => AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithRaftNode());
+    public Task Every_scenario_works_on_RaftNode() =>
+        AssertRedisLibPassesAsync(SkippedOnOneServer, builder => AddServer(builder).WithRaftNode());
 
     [ServerFact(CurrentServers.Redis)]
     [Trait("Tier", "Nightly")]
-    public Task Every_scenario_works_on_the_current_Redis() =>
-        AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
+    public Task Every_scenario_works_on_the_current_Redis() => AssertRedisLibPassesAsync(
+        SkippedOnOneServer, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
 
     [ServerFact(CurrentServers.Valkey)]
     [Trait("Tier", "Nightly")]
-    public Task Every_scenario_works_on_the_current_Valkey() =>
-        AssertRedisLibPassesAsync(9, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
+    public Task Every_scenario_works_on_the_current_Valkey() => AssertRedisLibPassesAsync(
+        SkippedOnOneServer, builder => AddServer(builder).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
 
     private static IResourceBuilder<RedisTopologyResource> AddServer(IDistributedApplicationBuilder builder) =>
         builder.AddRedis("cache").WithFaultInjection().AsTopology();
 
     private static async Task AssertRedisLibPassesAsync(
-        int scenarios, Func<IDistributedApplicationBuilder, IResourceBuilder<RedisTopologyResource>> add)
+        string[] skipped, Func<IDistributedApplicationBuilder, IResourceBuilder<RedisTopologyResource>> add)
     {
         await using var application = await RedisTopologies.Testing.TestApplication.StartAsync(
             builder => add(builder).WithRuntime(RedisRuntime.Process).WithFaultInjection());
@@ -119,8 +122,8 @@ public sealed class DrillScenarioTests
             Task.WhenAll("abc".Select(async key => await redis.WriteAsync($"{key}", "1"u8.ToArray(), cancellationToken: token))));
 
         report.AssertPassed();
-        Assert.Equal(scenarios, report.Results.Count);
-        Assert.Equal(scenarios, report.Scenarios.Count(scenario => scenario.Proof is not null));
+        Assert.Equal(skipped, report.Scenarios.Where(one => one.Proof is null).Select(one => one.Name));
+        Assert.Equal(report.Scenarios.Select(one => one.Name).Except(skipped), report.Results.Select(result => result.Scenario));
 
         // The traffic is independent evidence, because no client can hide these faults. Only Raft can fail over between two calls.
         var disruptive = report.Results.Where(result => result.Scenario is "outage" or "slow-redis"

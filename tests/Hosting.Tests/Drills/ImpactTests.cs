@@ -29,6 +29,71 @@ public sealed class ImpactTests
         Assert.Contains(impact, result.Impact!.Summary[0]);
     }
 
+    [Fact]
+    public void A_step_that_is_never_sent_is_neither_counted_nor_within_its_budget()
+    {
+        var drill = new SimulatedDrill().Trial(time => time < 0 ? new() { Status = $"{RequestResult.Skipped}POST / fails" } : new());
+        var impact = drill.Result.Impact!;
+
+        Assert.Equal((1, 0), (impact.Requests[0].Sent, impact.Requests[0].Failed));
+        Assert.DoesNotContain(impact.Requests[0].Points, point => point.IsFailed);
+        Assert.Equal(["GET /: earlier steps kept 4 requests from being sent."], impact.Summary);
+
+        drill.Options.MaxErrors = 0;
+        Assert.Equal(DrillOutcome.Inconclusive, drill.Result.Outcome);
+    }
+
+    [Theory]
+    [InlineData("429", -1, 30)]
+    [InlineData("429", 3, 20)]
+    [InlineData($"{RequestResult.Skipped}POST / {RequestResult.RateLimited}", -1, 30)]
+    public void The_rate_limit_of_an_app_is_left_out_with_a_warning(string status, double from, double until)
+    {
+        var drill = new SimulatedDrill().Trial(time => time >= from && time <= until ? new() { Status = status } : new());
+        drill.Options.MaxErrors = 0;
+
+        drill.Report.AssertPassed();
+        Assert.False(drill.Result.Impact!.IsAffected);
+        Message.Names(Assert.Single(drill.Report.Warnings), "GET /", "429", "left out");
+    }
+
+    [Fact]
+    public void A_budget_is_not_met_if_a_rate_limit_kept_the_requests_from_the_fault()
+    {
+        var drill = new SimulatedDrill(time => new() { Status = time > 10 ? "429" : "200" })
+            .Trial(time => new() { Status = time < 2 ? "429" : "200" });
+        drill.Options.MaxErrors = 0;
+
+        drill.Report.AssertResults("api outage Inconclusive");
+        Message.Names(drill.Result.Impact!.Summary[0], "leave out 5 requests", "429");
+    }
+
+    [Theory]
+    [InlineData(-5, 0.01, 4)]
+    [InlineData(-2, 1, 2)]
+    public void A_limiter_that_rejects_requests_because_of_the_fault_is_an_impact(double from, double latency, int failed)
+    {
+        var drill = new SimulatedDrill().Trial(time => time >= from && time < 0 ? new() { Status = "429", Latency = latency } : new());
+
+        Assert.Equal(failed, drill.Result.Impact!.Requests[0].Failed);
+        Assert.Empty(drill.Report.Warnings);
+    }
+
+    [Theory]
+    [InlineData("down-at-startup", 3, -10, false)]
+    [InlineData("down-at-startup", 1, -10, true)]
+    [InlineData("down-at-startup", 3, 0, true)]
+    [InlineData("outage", 3, -10, true)]
+    public void A_warm_up_is_no_impact_if_it_is_as_slow_as_usual_and_ends_without_Redis(string name, double usual, double end, bool counts)
+    {
+        var drill = new SimulatedDrill { FaultTime = 17 }.Restart(time => new() { Latency = time < 3 ? usual : 0.01 })
+            .Trial(DrillScenario.Parse(name)[0], time => new() { Latency = time <= end ? 4 : 0.01 });
+        drill.Options.MaxLatency = TimeSpan.FromSeconds(1);
+
+        drill.Report.AssertResults(counts ? [$"api {name} Failed over-budget"] : []);
+        Assert.Equal(counts, drill.Result.Impact!.IsAffected);
+    }
+
     private readonly SimulatedDrill _drill = new SimulatedDrill()
         .Trial(time => new() { Status = time is -4 or -3 ? "500" : "200", Latency = time == -2 ? 1.5 : 0.01 });
 

@@ -32,6 +32,24 @@ public sealed class PrintedFixTests
         DemoteAsync(lateSeconds: 3, disconnects: true),
         DemoteAsync(lateSeconds: 3, startsLate: true));
 
+    [Theory]
+    [InlineData(Restricted)]
+    [InlineData($"{Restricted},protocol=resp3")]
+    public async Task A_client_that_only_publishes_moves_to_the_new_primary(string options)
+    {
+        await using var old = await RedisProcess.StartAsync(RestrictedUser);
+        await using var next = await RedisProcess.StartAsync(RestrictedUser, "repl-diskless-sync-delay 0");
+        await using var address = new TcpProxy(old.Endpoint);
+        using var publisher = await ConnectWithFixesAsync($"{address.Endpoint},{options}");
+        using var subscriber = await ConnectionMultiplexer.ConnectAsync($"{next.Endpoint}");
+        var news = await subscriber.GetSubscriber().SubscribeAsync(RedisChannel.Literal("news"));
+
+        await SendAsync(old, "REPLICAOF", next.Endpoint.Host, $"{next.Endpoint.Port}");
+        address.Target = next.Endpoint;
+
+        await Eventually.Is(async () => await TryAsync(publisher.GetSubscriber().PublishAsync(news.Channel, "hi")) && news.TryRead(out _));
+    }
+
     [Fact]
     public Task No_connection_to_a_healthy_server_or_a_reader_endpoint_is_closed() =>
         Task.WhenAll(UseHealthyServersAsync(""), UseHealthyServersAsync(Restricted), UseSentinelAsync(), UseClusterAsync());

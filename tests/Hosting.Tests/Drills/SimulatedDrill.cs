@@ -20,6 +20,8 @@ internal sealed record Behavior
 
     public int Subscriptions { get; init; } = 2;
 
+    public Signal Channel { get; init; } = News;
+
     public (Signal Signal, int Count)? Other { get; init; }
 
     public string Status { get; init; } = "200";
@@ -109,6 +111,8 @@ internal sealed class SimulatedDrill
     public SimulatedDrill Control(Func<double, Behavior>? app = null, bool hasFreshData = true, double seconds = 40) =>
         RecordPhase(new(PhaseKind.Control, _now) { HasFreshData = hasFreshData }, seconds, app ?? Normal);
 
+    public SimulatedDrill Restart(Func<double, Behavior> app) => RecordPhase(new(PhaseKind.Startup, _now), BaselineTime, app);
+
     private SimulatedDrill RecordPhase(Phase phase, double seconds, Func<double, Behavior> behavior)
     {
         Timeline.Apps.ToList().ForEach(app => app.Starts.Add(_now));
@@ -131,7 +135,7 @@ internal sealed class SimulatedDrill
         foreach (var (app, now) in Timeline.Apps.Zip(behaviors.Select(behavior => behavior(_now - origin))))
         {
             (Signal Signal, int Count)[] counts =
-                [(Behavior.Write, now.Writes), (Behavior.Read, now.Reads), (Behavior.News, now.Subscriptions), now.Other ?? default];
+                [(Behavior.Write, now.Writes), (Behavior.Read, now.Reads), (now.Channel, now.Subscriptions), now.Other ?? default];
             counts = Array.FindAll(counts, one => one.Count > 0);
             app.Signals.AddRange([.. counts.Select(one => one.Signal).Except(app.Signals)]);
             app.Samples.Add(now.State with

@@ -1,4 +1,4 @@
-// Add this file, and call it once for each multiplexer that writes. With AddRedisClient:
+// Add this file, and call it once for each multiplexer that writes or publishes. With AddRedisClient:
 //   _ = Task.Run(() => app.Services.GetRequiredService<StackExchange.Redis.IConnectionMultiplexer>().QuitOnReadOnlyAsync());
 // A multiplexer that has only reached replicas is assumed to be a reader. If yours never is one,
 // pass expectPrimary: true, so that the app also recovers if it starts during a failover.
@@ -34,6 +34,11 @@ internal static class RedisFailover
                     if (readOnly.TryRemove(server.EndPoint, out _) || lostPrimary)
                     {
                         await server.ExecuteAsync("QUIT", [], CommandFlags.FireAndForget);
+                    }
+                    else if (!server.IsReplica)
+                    {
+                        // A replica accepts PUBLISH, so only a write reveals it. This key doesn't exist.
+                        await redis.GetDatabase().KeyDeleteAsync("redis-resilience-probe", CommandFlags.FireAndForget);
                     }
                 }
             }

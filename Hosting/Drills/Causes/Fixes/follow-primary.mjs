@@ -1,4 +1,4 @@
-// Usage: followPrimary(client), once for each client that writes. It requires Redis 6.2 or later.
+// Usage: followPrimary(client), once for each client that writes or publishes. It requires Redis 6.2 or later.
 // A client that has only reached replicas is assumed to be a reader. If yours never is one,
 // pass { expectPrimary: true }, so that the app also recovers if it starts during a failover.
 export function followPrimary(client, { expectPrimary = false } = {}) {

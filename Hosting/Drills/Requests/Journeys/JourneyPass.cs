@@ -27,12 +27,19 @@ internal sealed class JourneyPass(IReadOnlyList<JourneyStep> steps, Visitor anon
             written.ForEach(pair => pair.one.History.End(_writes[pair.one], hasSucceeded));
             if (!hasSucceeded && !step.IsReread && result.Status != RequestResult.Stale)
             {
-                _blockers[step.Source] = blocker ?? (result.LacksSession
-                    ? result.Status!
-                    : $"{RequestResult.Skipped}{step.Label} {(result.IsResponse ? "fails" : RequestResult.NoResponse)}");
+                _blockers[step.Source] = blocker ?? GetBlockedStatus(step, result);
             }
         }
     }
+
+    /// <summary>Returns the status of the requests that depend on a step that has failed.</summary>
+    private static string GetBlockedStatus(JourneyStep step, RequestResult result) => result switch
+    {
+        { Status: RequestResult.NeedsLogin } => RequestResult.NeedsLogin,
+        { LacksSession: true } => $"{RequestResult.Skipped}{step.Label} {result.Status}",
+        { IsRateLimited: true } => $"{RequestResult.Skipped}{step.Label} {RequestResult.RateLimited}",
+        _ => $"{RequestResult.Skipped}{step.Label} {(result.IsResponse ? "fails" : RequestResult.NoResponse)}",
+    };
 
     private static bool IsNewRedirect(JourneyStep step, string status) => status[0] == '3' && step.FirstSuccess?.Status[0] == '2';
 

@@ -126,6 +126,7 @@ public sealed class JourneyTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("GET /forbidden|# @form\nPOST /value", "isn't sent, because GET /forbidden fails")]
+    [InlineData("GET /limited|# @form\nPOST /value", "isn't sent, because GET /limited returns 429")]
     [InlineData("GET /forms|# @form 3\nPOST /value", "isn't sent, because GET /forms has no matching form")]
     [InlineData("GET /account|# @form\nPOST /value", RequestResult.NeedsLogin)]
     [InlineData("# @name a\nGET /value|GET /{{a.response.body.id}}", "isn't sent, because a.response.body.id has no value")]
@@ -189,6 +190,19 @@ public sealed class JourneyTests : IAsyncLifetime, IDisposable
         Assert.Equal(["200", "200", "200"], await _file.RunAsync());
     }
 
+    [Fact]
+    public async Task A_lost_session_fails_one_step_and_skips_those_that_depend_on_it()
+    {
+        Plan($"{PlainLogin}|# @form\nPOST /value");
+        await _file.RunAsync();
+        _session = "second";
+
+        var statuses = await _file.RunAsync();
+
+        Assert.Equal([RequestResult.SignedOut, "isn't sent, because GET /account is signed out"], statuses);
+        Assert.True(new RequestResult(0, 0, statuses[^1]) is { IsSkipped: true, LacksSession: true });
+    }
+
     private void Plan(string sections) =>
         _file.Plan(sections.Replace("|", "\n###\n", StringComparison.Ordinal), new() { IsStandalone = true });
 
@@ -228,6 +242,7 @@ public sealed class JourneyTests : IAsyncLifetime, IDisposable
             "/account" when (request.Cookies["session"] ?? request.Headers.Authorization) != _session =>
                 Results.Redirect(request.Query["otherwise"].FirstOrDefault() ?? "/login"),
             "/forbidden" => Results.StatusCode(403),
+            "/limited" => Results.StatusCode(429),
             "/redirect" => Results.Redirect(request.Query["to"]!),
             "/forms" => Results.Text(Forms),
             _ => Results.Text(_cached ?? _value),

@@ -80,7 +80,7 @@ internal static class Catalog
         new("hybrid-cache", "HybridCache 10.11.1", Quit),
         new("fusion-cache", "FusionCache 2.9.0", Quit, Wait with { Cause = $"gives-up-at-startup/{Client}" }),
         new("data-protection", "Data Protection 10.0.15", Background),
-        new("signalr", "SignalR 10.0.15"),
+        new("signalr", "SignalR 10.0.15", Quit),
         new("hangfire", "Hangfire.Redis.StackExchange 1.12.0", Quit, Background)
         {
             Unreliable = [SlowRedis, SilentConnections, DemotedPrimary],
@@ -96,7 +96,7 @@ internal static class Catalog
         new("node-redis", "node-redis 6.4.0", NodeRedisFixes) { IsNode = true },
         new("bullmq", "BullMQ 6.7.6", Reconnect, SocketTimeout) { IsNode = true },
         new("connect-redis", "connect-redis 10.0.0", NodeRedisFixes) { IsNode = true },
-        new("socket-io", "Socket.IO Redis adapter 8.3.0", SocketTimeout, HandleRejections) { IsNode = true },
+        new("socket-io", "Socket.IO Redis adapter 8.3.0", Reconnect, SocketTimeout, HandleRejections) { IsNode = true },
         Older("2.13.23", Quit),
         Older("2.12.14", Quit),
         Older("2.8.41", Quit, DetectSilence),

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import express from 'express';
-import { detectSilence, followPrimary, handleErrors, reconnectOnError, startWatchdog } from './fixes.mjs';
+import { detectSilence, followPrimary, handleErrors, probeWithWrites, reconnectOnError, startWatchdog } from './fixes.mjs';
 
 const { app: name, fix } = parseArgs({ options: { app: { type: 'string' }, fix: { type: 'string' } } }).values;
 const url = process.env.CACHE_URI;
@@ -81,7 +81,12 @@ const apps = {
   async 'socket-io'() {
     const { Server } = await import('socket.io');
     const { createAdapter } = await import('@socket.io/redis-adapter');
-    const attach = async http => new Server(http, { adapter: createAdapter(await connectIoredis(), await connectIoredis()) });
+    async function attach(http) {
+      const publisher = await connectIoredis();
+      if (fix === 'reconnect-on-error') probeWithWrites(publisher);
+      return new Server(http, { adapter: createAdapter(publisher, await connectIoredis()) });
+    }
+
     const io = await attach(server);
     app.get('/', (_, response) => {
       io.emit('news', 'hello');

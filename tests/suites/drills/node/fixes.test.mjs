@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
 import { createClient, createCluster, createSentinel } from 'redis';
-import { detectSilence, followPrimary, handleErrors, reconnectOnError, startWatchdog } from './fixes.mjs';
+import { detectSilence, followPrimary, handleErrors, probeWithWrites, reconnectOnError, startWatchdog } from './fixes.mjs';
 import { eventually, getFreePort, host, ignore, repeat, restricted, startAddress, startRedis } from './servers.mjs';
 
 // Longer than any fix waits for a reply.
@@ -45,6 +45,7 @@ const libraries = {
     cluster: (t, { port }) => useIoredis(t, new Cluster([{ host, port }], { redisOptions: ioredisOptions() })),
     subscribe: (client, listener) => client.on('message', listener).subscribe('news'),
     pop: (client, seconds) => client.brpop('jobs', seconds),
+    prepareToPublish: probeWithWrites,
   },
   'node-redis with RESP2': nodeRedis(2),
   'node-redis with RESP3': nodeRedis(3),
@@ -93,6 +94,17 @@ for (const [title, library] of Object.entries(libraries)) {
         await assertUndisturbed(client, next);
       });
     }
+
+    it('moves a client that only publishes', async t => {
+      const [[old, address], next] = [await start(t), await startRedis(t)];
+      const [client, subscriber] = [await library.connect(t, address), await library.connect(t, next)];
+      library.prepareToPublish?.(client);
+      await library.subscribe(subscriber, ignore);
+      await repeat(1, () => client.publish('news', 'hello'));
+      await old.send('REPLICAOF', host, next.port);
+      address.target = next;
+      await eventually(() => client.publish('news', 'hello'));
+    });
 
     it('recovers if it starts before the address moves', async t => {
       const next = await startRedis(t);

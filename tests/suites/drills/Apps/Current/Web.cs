@@ -21,7 +21,8 @@ internal sealed class DataProtectionApp : SampleApp
 internal sealed class SignalRApp : SampleApp
 {
     protected override void AddServices(WebApplicationBuilder builder) =>
-        builder.Services.AddSignalR().AddStackExchangeRedis(ConnectionString);
+        builder.Services.AddSignalR().AddStackExchangeRedis(
+            ConnectionString, options => options.ConnectionFactory = GetMultiplexerFactory() is { } connect ? _ => connect() : null);
 
     protected override void Map(WebApplication app)
     {

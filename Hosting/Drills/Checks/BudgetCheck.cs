@@ -1,0 +1,52 @@
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Checks;
+
+/// <summary>Checks that the impact of a fault is within the limits that the user has set.</summary>
+internal static class BudgetCheck
+{
+    /// <summary>The seconds from which a fault outlasts common timeouts, so that a request that missed it might have failed.</summary>
+    private const double LongFault = 12;
+
+    public static DrillCause Exceeded { get; } = new(
+        "over-budget",
+        "Users were affected more than the budget allows.",
+        "Give Redis calls a short timeout. If Redis is a cache, treat an error as a miss, and stop calling it while it's unavailable.");
+
+    public static IEnumerable<CheckResult> Run(Trial trial, DrillImpact impact, DrillOptions options)
+    {
+        foreach (var label in trial.App.Requests.Keys)
+        {
+            var (maxErrors, maxLatency) = options.GetBudget(trial.App.Name, label);
+            var request = impact.Requests.FirstOrDefault(one => one.Request == label) ?? new();
+            if ((maxErrors, maxLatency) is not (null, null) && FindObstacle(request, impact) is { } reason)
+            {
+                yield return new(CheckStatus.Unknown, $"budget of {label}", $"The budget of {label} can't be checked, because {reason}.");
+            }
+
+            if ((double)request.Failed / request.Sent is var share && share > maxErrors)
+            {
+                var (actual, limit) = (Units.Number(share * 100), Units.Number(maxErrors.Value * 100));
+                yield return Fail($"error budget of {label}", $"{label} had an error rate of {actual}%, and the budget is {limit}%.");
+            }
+
+            if (request.MaxMilliseconds > maxLatency?.TotalMilliseconds)
+            {
+                var (actual, limit) = (Units.Time(request.MaxMilliseconds / 1000.0), Units.Time(maxLatency.Value.TotalSeconds));
+                yield return Fail($"latency budget of {label}", $"{label} took up to {actual}, and the budget is {limit}.");
+            }
+        }
+    }
+
+    private static CheckResult Fail(string subject, string text) => CheckResult.Harm(subject, text, Exceeded, "exceeded its budget");
+
+    /// <summary>Returns the reason that too few requests met the fault to verify a budget, or null if enough did.</summary>
+    private static string? FindObstacle(DrillRequestImpact request, DrillImpact impact) => request switch
+    {
+        _ when request.RateLimited > request.Sent => "the app's own rate limit rejected most requests",
+        _ when request.NotSent > request.Sent => "earlier steps kept it from being sent",
+        { Sent: 0 } => "its impact wasn't measured",
+        _ when impact.FaultSeconds > LongFault && 2 * request.HeldUp > request.Sent => "earlier steps held it up. Move it up in its file",
+        _ => null,
+    };
+}

@@ -1,0 +1,36 @@
+using RedisTopologies.Hosting.Drills.Timeline;
+
+namespace RedisTopologies.Hosting.Drills.Checks;
+
+/// <summary>Recognizes the 429 responses of an app's own rate limit, and warns that they were left out.</summary>
+internal static class RateLimitCheck
+{
+    /// <summary>The seconds that a fault can need to take effect.</summary>
+    private const double Onset = 1;
+
+    public static IEnumerable<CheckResult> Run(Trial trial) =>
+        from label in trial.Baseline.Requests.Keys
+        where trial.Whole.GetRequests(label).Any(FindOwn(trial, label))
+        select CheckResult.Warning(
+            $"rate limit of {label}",
+            $"{trial.App.Name}: {label} reached the app's own rate limit. Its 429 responses were left out, so the drill may have missed "
+            + "an impact. Raise the limit for the drill.");
+
+    /// <summary>
+    /// Returns a function that determines whether the app's own limit rejected a request. A limiter that's stored in Redis can also
+    /// reject requests because of the fault: it waits for Redis first, rejects all of them as soon as the fault begins, or never stops.
+    /// </summary>
+    public static Func<RequestResult, bool> FindOwn(Trial trial, string label)
+    {
+        var responses = Array.FindAll(trial.Whole.GetRequests(label), result => result.IsResponse);
+        double[] admitted = [.. responses.Where(result => !result.IsRateLimited).Select(result => result.Start)];
+        var wasLimited = trial.Before.GetRequests(label).Any(result => result.IsRateLimited);
+        var firstAdmitted = admitted.FirstOrDefault(time => time > trial.Phase.Start + Onset, double.MaxValue);
+        var lastAdmitted = admitted.LastOrDefault(trial.Phase.Start);
+
+        bool Waited(RequestResult result) => result.Duration > trial.Baseline.Requests[label].SlowAfter;
+        bool BeganWithFault(double time) => !wasLimited && time < Math.Min(firstAdmitted, trial.Phase.FaultEnd + Trial.LastingTime);
+        bool NeverEnded(double time) => time > lastAdmitted && responses.LastOrDefault()?.Start > lastAdmitted + Trial.LastingTime;
+        return result => result.IsRateLimited && !Waited(result) && !BeganWithFault(result.Start) && !NeverEnded(result.Start);
+    }
+}
