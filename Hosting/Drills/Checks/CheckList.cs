@@ -23,6 +23,7 @@ internal static class CheckList
         AbandonedJobCheck.Run,
         InvalidationCheck.Run,
         LostKeyCheck.Run,
+        SessionCheck.Run,
     ];
 
     /// <summary>Gets the checks of what users saw. They run after a trial, because its impact lasts until the recovery.</summary>
