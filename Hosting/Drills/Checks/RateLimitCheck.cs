@@ -8,6 +8,9 @@ internal static class RateLimitCheck
     /// <summary>The seconds that a fault can need to take effect.</summary>
     private const double Onset = 1;
 
+    /// <summary>The seconds after a fault that a limiter can need to reconnect.</summary>
+    private const double ReconnectTime = 10;
+
     public static IEnumerable<CheckResult> Run(Trial trial) =>
         from label in trial.Baseline.Requests.Keys
         where trial.Whole.GetRequests(label).Any(FindOwn(trial, label))
@@ -18,7 +21,7 @@ internal static class RateLimitCheck
 
     /// <summary>
     /// Returns a function that determines whether the app's own limit rejected a request. A limiter that's stored in Redis can also
-    /// reject requests because of the fault: it waits for Redis first, rejects all of them as soon as the fault begins, or never stops.
+    /// reject requests because of the fault: it waits for Redis first, rejects all of them while the fault lasts, or never stops.
     /// </summary>
     public static Func<RequestResult, bool> FindOwn(Trial trial, string label)
     {
@@ -29,8 +32,8 @@ internal static class RateLimitCheck
         var lastAdmitted = admitted.LastOrDefault(trial.Phase.Start);
 
         bool Waited(RequestResult result) => result.Duration > trial.Baseline.Requests[label].SlowAfter;
-        bool BeganWithFault(double time) => !wasLimited && time < Math.Min(firstAdmitted, trial.Phase.FaultEnd + Trial.LastingTime);
+        bool FollowedFault(double time) => !wasLimited && time < firstAdmitted && firstAdmitted < trial.Phase.FaultEnd + ReconnectTime;
         bool NeverEnded(double time) => time > lastAdmitted && responses.LastOrDefault()?.Start > lastAdmitted + Trial.LastingTime;
-        return result => result.IsRateLimited && !Waited(result) && !BeganWithFault(result.Start) && !NeverEnded(result.Start);
+        return result => result.IsRateLimited && !Waited(result) && !FollowedFault(result.Start) && !NeverEnded(result.Start);
     }
 }

@@ -57,11 +57,13 @@ public sealed class ImpactTests
         Message.Names(Assert.Single(drill.Report.Warnings), "GET /", "429", "left out");
     }
 
-    [Fact]
-    public void A_budget_is_not_met_if_a_rate_limit_kept_the_requests_from_the_fault()
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 20)]
+    public void A_budget_is_not_met_if_a_rate_limit_kept_the_requests_from_the_fault(bool beginsEarlier, double until)
     {
-        var drill = new SimulatedDrill(time => new() { Status = time > 10 ? "429" : "200" })
-            .Trial(time => new() { Status = time < 2 ? "429" : "200" });
+        var drill = new SimulatedDrill(time => new() { Status = beginsEarlier && time > 10 ? "429" : "200" })
+            .Trial(time => new() { Status = time < until ? "429" : "200" });
         drill.Options.MaxErrors = 0;
 
         drill.Report.AssertResults("api outage Inconclusive");

@@ -43,6 +43,7 @@ public sealed class PrintedFixTests
         using var publisher = await ConnectWithFixesAsync($"{address.Endpoint},{options}");
         using var subscriber = await ConnectionMultiplexer.ConnectAsync($"{next.Endpoint}");
         var news = await subscriber.GetSubscriber().SubscribeAsync(RedisChannel.Literal("news"));
+        await AssertUndisturbedAsync(publisher, db => db.PublishAsync(RedisChannel.Literal("other"), "hi"));
 
         await SendAsync(old, "REPLICAOF", next.Endpoint.Host, $"{next.Endpoint.Port}");
         address.Target = next.Endpoint;

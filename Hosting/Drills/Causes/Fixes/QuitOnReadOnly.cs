@@ -20,6 +20,22 @@ internal static class RedisFailover
             }
         };
 
+        // A replica accepts PUBLISH, so a client that only publishes has to ask for the role.
+        var wasPrimary = expectPrimary;
+        async Task<bool> IsDemotedAsync(IServer server)
+        {
+            try
+            {
+                var role = (await server.ExecuteAsync("HELLO")).ToDictionary().GetValueOrDefault("role")?.ToString();
+                wasPrimary |= role == "master";
+                return wasPrimary && role == "replica";
+            }
+            catch (Exception e) when (e is RedisException or RedisCommandException or TimeoutException)
+            {
+                return false; // An error says nothing about the role.
+            }
+        }
+
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(2));
         do
         {
@@ -31,14 +47,9 @@ internal static class RedisFailover
                 var lostPrimary = expectPrimary && servers.TrueForAll(s => s.IsReplica);
                 foreach (var server in servers.Where(s => s.IsConnected && s.ServerType == ServerType.Standalone))
                 {
-                    if (readOnly.TryRemove(server.EndPoint, out _) || lostPrimary)
+                    if (readOnly.TryRemove(server.EndPoint, out _) || lostPrimary || (servers.Count == 1 && await IsDemotedAsync(server)))
                     {
                         await server.ExecuteAsync("QUIT", [], CommandFlags.FireAndForget);
-                    }
-                    else if (!server.IsReplica)
-                    {
-                        // A replica accepts PUBLISH, so only a write reveals it. This key doesn't exist.
-                        await redis.GetDatabase().KeyDeleteAsync("redis-resilience-probe", CommandFlags.FireAndForget);
                     }
                 }
             }
