@@ -1,4 +1,4 @@
-using RedisTopologies.Hosting.Drills.Judging;
+using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Advice;
@@ -40,7 +40,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
     }
 
     /// <summary>Returns the cause of an exceeded budget with the fixes as its advice. Any other cause is returned unchanged.</summary>
-    public DrillCause AddTo(DrillCause cause) => cause.Id != Budgets.Exceeded.Id || Fixes.Count == 0 ? cause : cause with
+    public DrillCause AddTo(DrillCause cause) => cause.Id != BudgetCheck.Exceeded.Id || Fixes.Count == 0 ? cause : cause with
     {
         Advice = string.Join(' ', Fixes.Select(fix => fix.Text)),
         Code = Fixes.Where(fix => fix.Code is not null).ToList() is [_, ..] all
@@ -50,7 +50,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 
     /// <summary>Determines whether only the fault explains an impact. Any other finding has its own fix.</summary>
     private static bool IsDueToFault(DrillResult result) => result.Impact is not null && result.Scenario != DrillScenario.NoFault.Name
-        && result.Findings.All(finding => finding.Cause == Budgets.Exceeded.Id);
+        && result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
 
     private static string Describe(string request, List<Dependency> waits, int failed, double slowest)
     {

@@ -17,14 +17,10 @@ internal static class SessionCheck
         where !trial.Baseline.First.GetRequests(command.Request).Any(result => Lacks(sender, command.Signal, result))
         where trial.Whole.GetRequests(command.Request)
             .Any(result => result.End + Margin <= trial.Now && Lacks(sender, command.Signal, result))
-        select new CheckResult(
-            CheckStatus.Pass,
+        select CheckResult.Warning(
             $"session of {sender.Name}",
             $"{sender.Name} returned successful responses while its session commands failed. Users can see an empty cart, or lose a "
-            + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.")
-        {
-            IsWarning = true,
-        };
+            + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.");
 
     /// <summary>Determines whether a request succeeded while no command of this kind did.</summary>
     private static bool Lacks(AppTimeline sender, Signal signal, RequestResult result) =>

@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Advice;
+using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
 
@@ -33,7 +34,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         var (outcome, summary) = Conclude(results, abortReason);
         var advice = ImpactAdvice.Create(judge.Timeline, results);
         DrillCause[] causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge).Select(advice.AddTo)];
-        var fixes = advice.Fixes.Where(_ => !causes.Any(cause => cause.Id == Budgets.Exceeded.Id));
+        var fixes = advice.Fixes.Where(_ => !causes.Any(cause => cause.Id == BudgetCheck.Exceeded.Id));
         string[] harms = [.. verdicts.SelectMany(verdict => verdict.Warnings).Distinct()];
         return new()
         {

@@ -29,7 +29,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
             Add("requests", index == 0 ? Priority.Highest : Priority.Low, index == 0 ? ["What users saw:", .. Wrap(request)] : Wrap(request));
         }
 
-        foreach (var (index, cause) in report.Causes.Where(cause => cause.Id != Judging.Budgets.Exceeded.Id || report.Advice.Fixes.Count == 0).Index())
+        foreach (var (index, cause) in report.Causes.Where(cause => cause.Id != Checks.BudgetCheck.Exceeded.Id || report.Advice.Fixes.Count == 0).Index())
         {
             AddFinding(cause, index == 0 ? Priority.High : Priority.Medium);
         }
