@@ -40,7 +40,7 @@ public sealed class LayeringTests
     [
         ("Resp/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],
             "the RESP codec must be pure, with no I/O, clock, threads or randomness"),
-        .. from folder in new[] { "Timeline", "Baselines", "Checks", "Judging" }
+        .. from folder in new[] { "Timeline", "Baselines", "Checks", "Advice", "Judging" }
            let forbidden = new[] { "System.Net", "Socket", "TimeProvider", "DrillClock", "Task", "Thread", "Random", "ILogger", "File." }
            select ($"Hosting/Drills/{folder}/", forbidden, "a drill's verdict must depend only on its timeline"),
         ("Testing/Exploring/Search/", ["System.Net", "Socket", "TimeProvider", "Stopwatch", "Task", "Thread", "Random", "ILogger", "File."],

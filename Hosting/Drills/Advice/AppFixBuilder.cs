@@ -90,7 +90,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
         if (options.Count > 0)
         {
             _notes.Add("The drill saw the app fill these keys after a miss. Confirm that it can load all such keys again.");
-            _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["If a prefix starts with InstanceName, remove that part."]);
+            _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["Remove any InstanceName from the prefixes."]);
         }
 
         if (waits.Any(one => one is { IsWrite: true, IsInGet: false } && IsCovered(one.Key!))
@@ -118,7 +118,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
 
         if (app.Keys.Where(key => key.Library != RedisLibrary.Session && CachePrefixes.IsStateName(key.Name)).ToList() is [_, ..] state)
         {
-            _limits.Add($"Set FusionCache's DistributedCacheHardTimeout for the entries that the app can load again. Leave out state, "
+            _limits.Add("Set FusionCache's DistributedCacheHardTimeout for the entries that the app can load again. Leave out state, "
                 + $"which may include {List(state.Select(CachePrefixes.GetShape))}.");
             return null;
         }
@@ -143,8 +143,9 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
 
         if (waits.Contains(RedisLibrary.Direct))
         {
-            _limits.Add($"No line keeps up the direct commands on {List(waits[RedisLibrary.Direct].Select(one => one.Command.Signal.Pattern!))}. "
-                + $"If that data is only a cache, catch the errors and set a short asyncTimeout. Otherwise, Redis is the app's store. {Topology}");
+            var keys = List(waits[RedisLibrary.Direct].Select(one => one.Command.Signal.Pattern!));
+            _limits.Add($"No line keeps up the direct commands on {keys}. If that data is only a cache, catch the errors and set a short "
+                + $"asyncTimeout. Otherwise, Redis is the app's store. {Topology}");
         }
     }
 }

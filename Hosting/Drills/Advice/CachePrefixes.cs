@@ -29,17 +29,15 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
     public static bool IsStateName(string name) => StateName.IsMatch(name);
 
     /// <summary>Returns the pattern of a key or tag as a report shows it.</summary>
-    public static string GetShape(KeyUse key) => Phrase.Replace(key.Name.Replace(KeyUse.TagMarker, ""), "*");
+    public static string GetShape(KeyUse key) => Phrase.Replace(key.NameOrTag, "*");
 
     /// <summary>Returns the prefix to declare for a key or tag, or null if there is no evidence that the prefix is safe.</summary>
     public string? Find(KeyUse key)
     {
         // Removing a tag invalidates each entry that has it, and the drill doesn't know which entries those are.
         var prefix = GetShape(key).Split('*')[0];
-        var hasEvidence = key.IsTag
-            ? !IsStateName(prefix) && keys.Where(one => one is { Library: RedisLibrary.HybridCache, IsTag: false }).ToList() is [_, ..] entries
-                && entries.TrueForAll(IsCache)
-            : IsCache(key);
+        var tagged = keys.Where(one => one is { Library: RedisLibrary.HybridCache, IsTag: false });
+        var hasEvidence = key.IsTag ? !IsStateName(prefix) && tagged.Any() && tagged.All(IsCache) : IsCache(key);
         var covered = keys.Where(one => one is { IsTag: false, Library: not RedisLibrary.Session })
             .Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal));
         return hasEvidence && prefix.Length >= MinLength && covered.All(IsCache) ? prefix : null;

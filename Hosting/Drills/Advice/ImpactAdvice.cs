@@ -35,7 +35,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
             select new AppFixBuilder(app, [.. all.Values.SelectMany(one => one).Where(one => one.Command.App == app.Name)]).Build(
                 waits: [.. affected.SelectMany(one => one.Waits).Where(one => one.Command.App == app.Name)],
                 isUnhealthy: own.Exists(result => result.Impact!.Health is { IsAffected: true }),
-                isSlowToReconnect: own.Exists(one => one.Scenario == DrillScenario.SilentConnections.Name && one.Seconds > MaxSilenceSeconds));
+                isSlowToReconnect: own.Find(one => one.Scenario == DrillScenario.SilentConnections.Name)?.Seconds > MaxSilenceSeconds);
         return new([.. affected.Select(one => one.Text)], [.. fixes.OfType<AppFix>()]);
     }
 

@@ -42,7 +42,7 @@ internal static partial class RequestDependencies
     };
 
     public static bool IsDeclared(AppProfile app, KeyUse key) =>
-        app.GetSetting("CacheKeyPrefixes").Any(prefix => key.Name.Replace(KeyUse.TagMarker, "").StartsWith(prefix, StringComparison.Ordinal))
+        app.GetSetting("CacheKeyPrefixes").Any(prefix => key.NameOrTag.StartsWith(prefix, StringComparison.Ordinal))
         || (!CachePrefixes.IsStateName(key.Name) && app.GetSetting("DisposableCaches")
             .Any(name => name == GetName(RedisLibrary.DistributedCache) || name == GetName(key.Library)));
 

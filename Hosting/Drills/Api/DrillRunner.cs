@@ -8,7 +8,7 @@ namespace RedisTopologies;
 public static class DrillRunner
 {
     /// <summary>Takes the apps that use a Redis resource through its failures, and reports what doesn't recover.</summary>
-    /// <remarks>The apps are restarted several times. A drill of healthy apps takes about three minutes.</remarks>
+    /// <remarks>The apps are restarted several times.</remarks>
     /// <param name="services">The services of the running application.</param>
     /// <param name="name">The name of a Redis resource or topology that has fault injection.</param>
     /// <param name="configure">A callback that changes the options, after any that the AppHost passed to <c>WithDrill</c>.</param>

@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
 
+#pragma warning disable CS0618 // A schema's Example is obsolete in OpenAPI 3.1, but documents still use it.
+
 namespace RedisTopologies.Hosting.Drills.Discovery;
 
 /// <summary>Describes a required parameter of an operation, with the document's example if it has one, and a value of its type.</summary>
@@ -67,7 +69,8 @@ internal sealed record ApiOperation(string Method, string Route, IReadOnlyList<A
         from parameter in parameters.Select(one => Resolve(one, document.Components?.Parameters)).OfType<OpenApiParameter>()
         where parameter is { Name: not null } and ({ In: ParameterLocation.Path } or { In: ParameterLocation.Query, Required: true })
         let schema = Resolve(parameter.Schema, document.Components?.Schemas)
-        let example = parameter.Example ?? schema?.Default ?? schema?.Examples?.FirstOrDefault() ?? schema?.Enum?.FirstOrDefault()
+        let example = parameter.Example ?? schema?.Default ?? schema?.Example ?? schema?.Examples?.FirstOrDefault()
+            ?? schema?.Enum?.FirstOrDefault()
         select new ApiParameter(
             parameter.Name!, parameter.In == ParameterLocation.Path, (example as JsonValue)?.ToString(), $"{Guess(schema)}");
 

@@ -104,21 +104,18 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             yield return step;
         }
 
-        if (isShort && facts.Requests.FirstOrDefault(one => one is { Kind: ReachKind.Fails, Status: "400" or "404" or "422" }) is { } rejected)
+        if (isShort && facts.Requests.FirstOrDefault(one => one is { Kind: ReachKind.Fails, Status: "400" }) is { } rejected)
         {
-            yield return $"{rejected.Label} returns {rejected.Status}. List it with the values that it needs, as in --requests "
-                + $"\"{rejected.App}:/products/1?api-version=1.0\". If it needs data, create that with an earlier request in {file}.";
+            yield return $"{rejected.Label} returns 400. List it with the parameters that it needs, as in --requests "
+                + $"\"{rejected.App}:/products?page=1\".";
         }
 
-        if (facts.Has(ReachKind.NeedsLogin))
+        if (facts.Has(ReachKind.NeedsLogin) || (isShort && facts is { Writes: > 0, SavedPath: not null }))
         {
-            yield return $"In {file}, put the request that signs in before those that need a login, and pass it with --requests. "
-                + "For a login form, get its page, and then put '# @form' before the POST.";
-        }
-
-        if (isShort && facts is { Writes: > 0, SavedPath: not null })
-        {
-            yield return $"In {file}, uncomment a form or write operation that uses Redis, and pass it with --requests.";
+            var login = " If they need a login, put the request that signs in first. For a login form, get its page, and then put "
+                + "'# @form' before the POST.";
+            yield return $"In {file}, uncomment the requests that use Redis and any that create their data, and pass it with --requests."
+                + (facts.Has(ReachKind.NeedsLogin) ? login : null);
         }
         else if (isShort && facts.HasSites)
         {
@@ -165,7 +162,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
     /// <summary>Returns the patterns of the keys that requests find or fill, but don't write regularly.</summary>
     private IEnumerable<string> GetCacheKeys(AppTimeline app)
     {
-        // A listed request has already filled a memory tier when it's measured, so its first read can't be attributed.
+        // A memory tier hides all reads but the first, and discovery can miss that one.
         var hasLocalCache = facts.LocalCaches.GetValueOrDefault(app.Name) is not null;
         var used = facts.Requests.Where(one => one.Kind >= (hasLocalCache ? ReachKind.Once : ReachKind.Reads))
             .SelectMany(one => one.Signals).Where(one => one.App == app.Name).Select(one => one.Signal)

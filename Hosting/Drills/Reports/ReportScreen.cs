@@ -1,5 +1,7 @@
-using System.Text.RegularExpressions;
 using RedisTopologies.Hosting.Drills.Advice;
+using RedisTopologies.Hosting.Drills.Causes;
+using RedisTopologies.Hosting.Drills.Checks;
+using RedisTopologies.Hosting.Drills.Judging;
 
 namespace RedisTopologies.Hosting.Drills.Reports;
 
@@ -26,10 +28,13 @@ internal sealed class ReportScreen(DrillReport report, int width)
         Add("grid", Priority.Required, ReportGrid.Write(report, width));
         foreach (var (index, request) in report.Advice.Requests.Index())
         {
-            Add("requests", index == 0 ? Priority.Highest : Priority.Low, index == 0 ? ["What users saw:", .. Wrap(request)] : Wrap(request));
+            string[] heading = index == 0 ? ["What users saw:"] : [];
+            Add("requests", index == 0 ? Priority.Highest : Priority.Low, [.. heading, .. Wrap(request)]);
         }
 
-        foreach (var (index, cause) in report.Causes.Where(cause => cause.Id != Checks.BudgetCheck.Exceeded.Id || report.Advice.Fixes.Count == 0).Index())
+        // The fixes explain an exceeded budget.
+        var causes = report.Causes.Where(cause => cause.Id != BudgetCheck.Exceeded.Id || report.Advice.Fixes.Count == 0);
+        foreach (var (index, cause) in causes.Index())
         {
             AddFinding(cause, index == 0 ? Priority.High : Priority.Medium);
         }
@@ -71,7 +76,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
     {
         var (result, finding) = report.Results.SelectMany(one => one.Findings, (result, finding) => (result, finding))
             .First(one => one.finding.Cause == cause.Id);
-        var advice = cause.Advice.Split(Causes.ResilienceFix.Alternative);
+        var advice = cause.Advice.Split(ResilienceFix.Alternative);
         var code = cause.Code is not null && advice.Length == 1 ? " The code is in the full report." : null;
         var evidence = finding.Evidence.Take(1).Prepend($"{result.Resource}, {result.Scenario}:");
         Add(cause.Id, finding.IsAccepted ? Priority.Low : priority,
@@ -87,23 +92,42 @@ internal sealed class ReportScreen(DrillReport report, int width)
 
     private string? GetNextStep()
     {
-        var isAffected = report.Results.Any(result => result.Findings.Count > 0 || result.Impact is { IsAffected: true });
-        var undecided = report.Results.FirstOrDefault(one => one is { Outcome: DrillOutcome.Inconclusive, IsUncovered: false, IsAccepted: false });
         if (report.Advice.Fixes.Any(fix => fix.Code is not null))
         {
             return "Apply the fix, and run the drill again with these options:\n"
                 + "--scenarios outage,slow-redis --max-errors 1% --max-latency 1s";
         }
 
-        return report.Outcome == DrillOutcome.Inconclusive && ReportGrid.HasResults(report) && undecided is not null
-            ? $"Find out why {undecided.Resource} has no verdict in {undecided.Scenario}. {string.Join(' ', undecided.Evidence.Take(2))}"
-            : isAffected ? ReportText.GetHint(report) : report.Coverage.Select(Judging.CoverageAdvice.FindStep).FirstOrDefault(step => step is not null);
+        if (report.Outcome == DrillOutcome.Inconclusive && ReportGrid.HasResults(report) && report.Results
+            .FirstOrDefault(one => one is { Outcome: DrillOutcome.Inconclusive, IsUncovered: false, IsAccepted: false }) is { } undecided)
+        {
+            var reason = string.Join(' ', undecided.Evidence.Take(2));
+            return $"Find out why {undecided.Resource} has no verdict in {undecided.Scenario}. {reason}";
+        }
+
+        return ReportText.GetHint(report) ?? report.Coverage.Select(CoverageAdvice.FindStep).FirstOrDefault(step => step is not null);
     }
 
     /// <summary>Breaks text at spaces. A word that's longer than a line stays whole.</summary>
-    private IEnumerable<string> Wrap(string text, string indent = "  ") =>
-        Regex.Matches(text, $@"\S(.{{0,{Math.Max(width - indent.Length - 2, 0)}}}|\S*)(?=\s|$)", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(1))
-            .Select(line => indent + line.Value.TrimEnd());
+    private IEnumerable<string> Wrap(string text, string indent = "  ")
+    {
+        foreach (var paragraph in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var line = string.Empty;
+            foreach (var word in paragraph.Split(' '))
+            {
+                if (line.Length > 0 && line.Length + word.Length >= width)
+                {
+                    yield return line;
+                    line = string.Empty;
+                }
+
+                line = line.Length == 0 ? indent + word : $"{line} {word}";
+            }
+
+            yield return line;
+        }
+    }
 
     private sealed record Part(string Section, Priority Priority, string[] Lines);
 }

@@ -3,7 +3,8 @@ using RedisTopologies.Hosting.StartupHook;
 
 #pragma warning disable MA0047, RCS1110 // The runtime looks for this type in the global namespace.
 
-/// <summary>Reports an app's cache settings, and can make its two-tier caches read from Redis. It needs an app that builds a host.</summary>
+/// <summary>Reports an app's cache settings, and can make its two-tier caches read from Redis.</summary>
+/// <remarks>The hook has no effect on a process that doesn't build a host.</remarks>
 internal static class StartupHook
 {
     /// <summary>Subscribes to the events of the generic host. The runtime calls this method before <c>Main</c>.</summary>

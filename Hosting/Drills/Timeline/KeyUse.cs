@@ -25,6 +25,8 @@ internal sealed record KeyUse(string Pattern, string Name, RedisLibrary Library,
     public const string TagMarker = "__MSFT_HCT__";
 
     internal bool IsTag => Name.StartsWith(TagMarker, StringComparison.Ordinal);
+
+    internal string NameOrTag => IsTag ? Name[TagMarker.Length..] : Name;
 }
 
 /// <summary>Describes one command that a request causes.</summary>

@@ -17,13 +17,14 @@ public sealed class DrillAdviceTests
         var report = await DrillAsync(
             [("shop", [argument]), ("fixed", [argument, "fixed"])], [Product, "/me", "POST /logout", "/pin", "/link", "POST /orders"]);
 
-        var (original, changed) = (report.Advice.Fixes.Single(fix => fix.App == "shop"), report.Advice.Fixes.Single(fix => fix.App == "fixed"));
+        var original = report.Advice.Fixes.Single(fix => fix.App == "shop");
+        var program = Path.Join(Path.GetDirectoryName(new Projects.Checkout().ProjectPath), "Program.cs");
         Assert.True(original.Code == Fix, $"{report}");
-        Assert.Contains(Fix, await File.ReadAllTextAsync(Path.Join(Path.GetDirectoryName(new Projects.Checkout().ProjectPath), "Program.cs")));
+        Assert.Contains(Fix, await File.ReadAllTextAsync(program));
         Message.Names(original.Text, "doesn't call it", "Confirm", "shop:a:*", "shop:b:*", "shop:c:*", "shop:d:*", "RunAsSentinel");
         Message.Names(report.Advice.Requests.Single(line => line.StartsWith($"shop, GET {Product}", StringComparison.Ordinal)), library);
 
-        Assert.Null(changed.Code);
+        Assert.Null(report.Advice.Fixes.Single(fix => fix.App == "fixed").Code);
         var products = report.Results.Single(result => result.Resource == "fixed").Impact!.Requests[0];
         Assert.Equal(($"GET {Product}", 0), (products.Request, products.Failed));
         Assert.DoesNotContain("session", $"{report}", StringComparison.Ordinal);
@@ -39,7 +40,8 @@ public sealed class DrillAdviceTests
         Message.Names(Assert.Single(report.Harms), "shop", "session commands failed");
     }
 
-    private static async Task<DrillReport> DrillAsync((string Name, string[] Arguments)[] apps, string[] requests, DrillScenario? scenario = null)
+    private static async Task<DrillReport> DrillAsync(
+        (string Name, string[] Arguments)[] apps, string[] requests, DrillScenario? scenario = null)
     {
         await using var application = await DrilledApplication.StartAsync(cache =>
         {

@@ -98,7 +98,9 @@ public sealed class ReportFormatTests
             Summary = "Users waited.",
             Path = $"/{new string('p', 150)}.html",
             Results = [.. apps.SelectMany(_ => DrillScenario.All, (app, one) => Passed with { Resource = app, Scenario = one.Name })],
-            Advice = new([.. apps.Select(app => $"{app}, GET /: up to 5 s.")], [.. apps.Select(app => new AppFix(app, [advice], "A();\nB();", []))]),
+            Advice = new(
+                [.. apps.Select(app => $"{app}, GET /: up to 5 s.")],
+                [.. apps.Select(app => new AppFix(app, [advice], "A();\nB();", []))]),
             Harms = ["The session failed."],
         };
 

@@ -93,7 +93,7 @@ public sealed class ResilienceAdviceTests
         const string tag = $"{KeyUse.TagMarker}Products";
         var app = App(AppFeatures.None) with
         {
-            Keys = [new("item:*", "item:*", RedisLibrary.HybridCache, IsFilled: true), new(tag, tag, RedisLibrary.HybridCache, IsUpdated: true)],
+            Keys = [new("item:*", "item:*", RedisLibrary.HybridCache, IsFilled: true), new(tag, tag, RedisLibrary.HybridCache)],
         };
         Dependency[] waits =
         [

@@ -38,7 +38,7 @@ public sealed class StandaloneDrillTests : IDisposable
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_finding_exits_with_1() =>
-        Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms --full-report"), "FAILED", "Redis traffic of each request");
+        Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms --full-report"), "FAILED", "Redis traffic of each");
 
     [Theory]
     [Trait("Duration", "Long")]
