@@ -5,13 +5,13 @@ namespace RedisTopologies.Hosting.Drills.Advice;
 
 /// <summary>Writes the code that keeps one app's requests up, and names the dependencies that no code can keep up.</summary>
 /// <param name="app">The app.</param>
-/// <param name="dependencies">The app's part in all requests.</param>
-internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> dependencies)
+/// <param name="prefixes">The evidence about the keys.</param>
+internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
 {
     /// <summary>The maximum number of key patterns that a sentence names.</summary>
     private const int MaxNamed = 4;
 
-    private const string Topology = "To shorten outages, use a topology that fails over. Try one with RunAsSentinel() on the resource.";
+    private const string Topology = "To shorten outages, use a topology that fails over, such as AddRedis(...).RunAsSentinel().";
 
     private const string FusionCacheCode = """
         ZiggyCreatures.Caching.Fusion.FusionCacheGlobalDefaults
@@ -20,9 +20,9 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
             .EntryOptionsAllowBackgroundDistributedCacheOperations = true;
         """;
 
-    private readonly CachePrefixes _prefixes = new(app.Keys, dependencies);
     private readonly List<string> _notes = [];
     private readonly List<string> _limits = [];
+    private bool _needsTopology;
 
     private bool IsActive => app.Profile.Features.HasFlag(AppFeatures.Resilience);
 
@@ -32,12 +32,15 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
     /// <param name="isSlowToReconnect">Whether the app took long to replace a silent connection.</param>
     public AppFix? Build(IReadOnlyList<Dependency> waits, bool isUnhealthy, bool isSlowToReconnect)
     {
-        if (!ResilienceFix.AppliesTo(app.Profile))
-        {
-            return null;
-        }
-
         var byLibrary = waits.ToLookup(one => one.Library);
+        AddLimits(byLibrary);
+        var (steps, code) = ResilienceFix.AppliesTo(app.Profile) ? GetCode(byLibrary, isUnhealthy, isSlowToReconnect) : ([], null);
+        string[] topology = _needsTopology ? [Topology] : [];
+        return code is null && _limits.Count == 0 ? null : new(app.Name, steps, code, [.. _limits, .. topology]);
+    }
+
+    private (string[] Steps, string? Code) GetCode(ILookup<RedisLibrary, Dependency> byLibrary, bool isUnhealthy, bool isSlowToReconnect)
+    {
         var options = GetOptions([.. byLibrary[RedisLibrary.HybridCache], .. byLibrary[RedisLibrary.DistributedCache]]);
         var needsPackage = options.Count > 0
             || (!IsActive && (byLibrary.Contains(RedisLibrary.OutputCache) || isUnhealthy || isSlowToReconnect));
@@ -49,15 +52,14 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
         }
 
         string?[] parts = [needsPackage ? WriteCall(options) : null, GetFusionCacheCode([.. byLibrary[RedisLibrary.FusionCache]])];
-        AddLimits(byLibrary);
-        if (parts.OfType<string>().ToList() is not [_, ..] code)
+        if (needsPackage && byLibrary.Contains(RedisLibrary.Session))
         {
-            return _limits.Count > 0 ? new(app.Name, [], Code: null, _limits) : null;
+            _notes.Add("A page that then no longer fails can show an empty session instead.");
         }
 
         string?[] steps =
             [needsPackage ? ResilienceFix.GetSetup(app.Profile) : null, .. _notes, "Paste this right after CreateBuilder:"];
-        return new(app.Name, [.. steps.OfType<string>()], string.Join('\n', code), _limits);
+        return parts is [null, null] ? ([], null) : ([.. steps.OfType<string>()], string.Join('\n', parts.OfType<string>()));
     }
 
     private static string WriteCall(List<string> options) => options switch
@@ -77,11 +79,12 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
     private List<string> GetOptions(Dependency[] waits)
     {
         // Reading a tag needs no declaration.
-        var undeclared = waits.Where(one => one.IsWrite || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
+        var undeclared = waits.Where(one => one.IsInvalidation || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
             .Where(key => !RequestDependencies.IsDeclared(app.Profile, key)).ToList();
-        var found = undeclared.Select(_prefixes.Find).OfType<string>().Distinct().ToList();
+        var found = undeclared.Select(key => key.IsTag ? prefixes.FindForTag(key, app.Keys) : prefixes.Find(key))
+            .OfType<string>().Distinct().ToList();
         bool IsCovered(KeyUse key) => RequestDependencies.IsDeclared(app.Profile, key)
-            || found.Exists(prefix => CachePrefixes.GetShape(key).StartsWith(prefix, StringComparison.Ordinal));
+            || found.Exists(prefix => key.NameOrTag.StartsWith(prefix, StringComparison.Ordinal));
         List<string> options =
         [
             .. found.Where(prefix => !found.Exists(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal)))
@@ -93,8 +96,7 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
             _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["Remove any InstanceName from the prefixes."]);
         }
 
-        if (waits.Any(one => one is { IsWrite: true, IsInGet: false } && IsCovered(one.Key!))
-            && !app.Profile.GetSetting("DeferInvalidations").Contains(bool.TrueString))
+        if (waits.Any(one => one.IsInvalidation && IsCovered(one.Key!)) && !RequestDependencies.DefersInvalidations(app.Profile))
         {
             options.Add("DeferInvalidations = true");
             _notes.Add("A deferred invalidation is lost if the app crashes during the outage, so give each entry an expiration.");
@@ -102,8 +104,8 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
 
         if (undeclared.FindAll(key => !IsCovered(key)) is [_, ..] unproven)
         {
-            _limits.Add($"Requests need Redis for {List(unproven.Select(CachePrefixes.GetShape))}. The drill has no evidence that "
-                + $"these keys are only a cache, and no line keeps an app up without its store. {Topology}");
+            AddStore($"Requests need {List(unproven.Select(prefixes.GetShape))}, and the drill has no evidence that those keys are only a "
+                + "cache. If you know that they are, add them to CacheKeyPrefixes. If Redis is their store, no line keeps the app up.");
         }
 
         return options;
@@ -116,10 +118,13 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
             return null;
         }
 
-        if (app.Keys.Where(key => key.Library != RedisLibrary.Session && CachePrefixes.IsStateName(key.Name)).ToList() is [_, ..] state)
+        // FusionCache also writes after a hit, to refresh an entry. Its own tag entries are normally missing.
+        var state = app.Keys.Where(key => key.Library != RedisLibrary.Session && !key.Name.Contains("__fc:"))
+            .Where(key => prefixes.LooksLikeState(key) || key is { IsMissed: true, IsFilled: false }).ToList();
+        if (state.Count > 0)
         {
             _limits.Add("Set FusionCache's DistributedCacheHardTimeout for the entries that the app can load again. Leave out state, "
-                + $"which may include {List(state.Select(CachePrefixes.GetShape))}.");
+                + $"which may include {List(state.Select(prefixes.GetShape))}.");
             return null;
         }
 
@@ -132,20 +137,26 @@ internal sealed class AppFixBuilder(AppTimeline app, IReadOnlyList<Dependency> d
     {
         if (waits.Contains(RedisLibrary.Session))
         {
-            _limits.Add("No line keeps the session up, and ASP.NET Core hides its errors: a page that no longer fails can show an empty "
-                + "cart. Check ISession.IsAvailable, and limit UseSession to the routes that need it with UseWhen.");
+            _limits.Add("No line keeps the session up, and ASP.NET Core hides its errors. Check ISession.IsAvailable, and use "
+                + "UseWhen to limit UseSession to the routes that need it.");
         }
 
         if (waits.Contains(RedisLibrary.SignalR))
         {
-            _limits.Add($"No line lets SignalR deliver messages without its backplane. {Topology}");
+            AddStore("No line lets SignalR deliver messages without its backplane.");
         }
 
         if (waits.Contains(RedisLibrary.Direct))
         {
             var keys = List(waits[RedisLibrary.Direct].Select(one => one.Command.Signal.Pattern!));
-            _limits.Add($"No line keeps up the direct commands on {keys}. If that data is only a cache, catch the errors and set a short "
-                + $"asyncTimeout. Otherwise, Redis is the app's store. {Topology}");
+            AddStore($"Requests send direct commands on {keys}. If that data is only a cache, catch the errors and set a short timeout. "
+                + "If Redis is the app's store, no line keeps the app up.");
         }
+    }
+
+    private void AddStore(string limit)
+    {
+        _limits.Add(limit);
+        _needsTopology = true;
     }
 }

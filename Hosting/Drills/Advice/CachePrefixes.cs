@@ -3,50 +3,86 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Advice;
 
-/// <summary>Finds the key prefixes of one app for which the drill has evidence that they hold only a cache.</summary>
+/// <summary>Finds the key prefixes for which the drill has evidence that they hold only a cache.</summary>
 /// <remarks>
 /// The evidence is that a GET request reads a key, and that the app fills the key after a miss and writes it at no other time. A revoked
 /// token isn't filled, a one-time code is written without a miss, and an idempotency key belongs to a request that isn't a GET.
 /// </remarks>
-/// <param name="keys">All keys that the app has used.</param>
-/// <param name="dependencies">The app's part in all requests, including those that no fault has affected.</param>
+/// <param name="keys">The keys of all apps, because one app can update the keys that another fills.</param>
+/// <param name="dependencies">The dependencies of all requests, including those that no fault has affected.</param>
 internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnlyList<Dependency> dependencies)
 {
     /// <summary>The shortest prefix. A shorter one would also match unrelated keys.</summary>
     private const int MinLength = 2;
 
-    /// <summary>Matches names that suggest state, and namespaces such as <c>user:*:</c> that usually hold state too.</summary>
     [GeneratedRegex(
-        @"sess|\block|token|ticket|auth(\b|[^o]|ori)|limit|cart|basket|count(er|\b)|revo[ck]|(deny|black|block)_?list|otp|code|nonce"
-            + @"|idempot|verif|reset|csrf|secret|DataProtection|^(user|tenant|account|customer)\W?\*.",
+        @"session|token|ticket|authentic|authoriz|revo[ck]|(deny|black|block) ?list|idempot|verif|nonce|csrf|secret|throttl|cooldown|mutex"
+            + @"|data ?protection|(auth|basket|cart|counter|limit)s?\b|\b(sess|lock|lease|count|otp|code|pin|jti|mfa|reset)s?\b",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
-    private static partial Regex StateName { get; }
+    private static partial Regex StateWord { get; }
+
+    /// <summary>Matches the boundaries between words that <c>\b</c> doesn't match, as in <c>job_lock</c> and <c>JobLock</c>.</summary>
+    [GeneratedRegex("_|(?<=[a-z])(?=[A-Z])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex WordBoundary { get; }
+
+    /// <summary>
+    /// Matches a key whose first identifier names an owner, as in <c>shop:*:product</c> and <c>shop:user:*:profile</c>. Its prefix would
+    /// also match all other data of that owner.
+    /// </summary>
+    [GeneratedRegex(
+        @"^(v\d:)?[^: ]*:?[^: ]*\*[^: ]*:|(user|tenant|account|customer|client|org)s?\W?\*.|:v\*:",
+        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex OwnedKey { get; }
 
     /// <summary>Matches a segment with a space, which is a value rather than a name.</summary>
     [GeneratedRegex("[^:]* [^:]*", RegexOptions.NonBacktracking)]
     private static partial Regex Phrase { get; }
 
-    public static bool IsStateName(string name) => StateName.IsMatch(name);
+    public static bool IsStateName(string name) => StateWord.IsMatch(WordBoundary.Replace(name, " "));
 
-    /// <summary>Returns the pattern of a key or tag as a report shows it.</summary>
-    public static string GetShape(KeyUse key) => Phrase.Replace(key.NameOrTag, "*");
-
-    /// <summary>Returns the prefix to declare for a key or tag, or null if there is no evidence that the prefix is safe.</summary>
-    public string? Find(KeyUse key)
+    /// <summary>Returns the pattern of a key or tag, in which <c>*</c> also replaces the words that are values.</summary>
+    public string GetShape(KeyUse key)
     {
-        // Removing a tag invalidates each entry that has it, and the drill doesn't know which entries those are.
-        var prefix = GetShape(key).Split('*')[0];
-        var tagged = keys.Where(one => one is { Library: RedisLibrary.HybridCache, IsTag: false });
-        var hasEvidence = key.IsTag ? !IsStateName(prefix) && tagged.Any() && tagged.All(IsCache) : IsCache(key);
-        var covered = keys.Where(one => one is { IsTag: false, Library: not RedisLibrary.Session })
-            .Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal));
-        return hasEvidence && prefix.Length >= MinLength && covered.All(IsCache) ? prefix : null;
+        // The last word of product:shirt is a value if GET /products/shirt or GET /products/{name} reads the key.
+        bool IsRouteValue(string kind, string value) => dependencies.Where(one => one.Key == key)
+            .Select(one => one.Command.Request.Split('/')).SelectMany(path => path.Zip(path.Skip(1)))
+            .Where(pair => pair.First.StartsWith(kind, StringComparison.OrdinalIgnoreCase))
+            .Any(pair => pair.Second == value || pair.Second.StartsWith('{'));
+        var shape = Phrase.Replace(key.NameOrTag, "*");
+        return shape.Split(':') is [.., { Length: > 0 } kind, var last] && !last.Contains('*') && IsRouteValue(kind, last)
+            ? $"{shape[..^last.Length]}*"
+            : shape;
     }
 
-    /// <summary>Determines whether keys aren't state, and have the same shape as keys that a GET request fills.</summary>
-    private bool IsCache(KeyUse key) => !IsState(key) && keys.Any(filled => filled.IsFilled && !IsState(filled)
-        && dependencies.Any(one => one.Key == filled && one.IsInGet) && Signal.Covers(GetShape(filled), GetShape(key), ':'));
+    /// <summary>Returns the prefix to declare for a key, or null if there is no evidence that the prefix is safe.</summary>
+    public string? Find(KeyUse key) => keys.Where(filled => IsEvidenceFor(filled, key)).Select(GetPrefix)
+        .FirstOrDefault(prefix => GetKeys(prefix).All(IsCache));
 
-    private bool IsState(KeyUse key) => key.IsUpdated || key.IsTag || key.Library == RedisLibrary.Session || IsStateName(key.Name)
-        || dependencies.Any(one => one.Key == key && one is { IsInGet: false, Command.Signal.Command: "HMSET" or "HSET" });
+    /// <summary>Returns the prefix to declare for a HybridCache tag, or null if the tag might be on state.</summary>
+    /// <param name="tag">The tag.</param>
+    /// <param name="own">The keys of the app that removes the tag. The drill doesn't know which of them have it.</param>
+    public string? FindForTag(KeyUse tag, IEnumerable<KeyUse> own)
+    {
+        var (prefix, tagged) = (GetPrefix(tag), own.Where(one => one is { Library: RedisLibrary.HybridCache, IsTag: false }).ToList());
+        return prefix.Length >= MinLength && !IsStateName(prefix) && tagged.Count > 0 && tagged.Concat(GetKeys(prefix)).All(IsCache)
+            ? prefix
+            : null;
+    }
+
+    /// <summary>Determines whether a key's name, or a write by a request other than a GET, suggests that it's state.</summary>
+    public bool LooksLikeState(KeyUse key) =>
+        IsStateName(key.Name) || dependencies.Any(one => one.Key == key && one.IsInvalidation && !one.Command.Signal.IsDeletion);
+
+    private string GetPrefix(KeyUse key) => GetShape(key).Split('*')[0];
+
+    private IEnumerable<KeyUse> GetKeys(string prefix) => keys.Where(one =>
+        one is { IsTag: false, Library: not RedisLibrary.Session } && one.Name.StartsWith(prefix, StringComparison.Ordinal));
+
+    private bool IsCache(KeyUse key) => !key.IsUpdated && !LooksLikeState(key) && keys.Any(filled => IsEvidenceFor(filled, key));
+
+    /// <summary>Determines whether a GET request fills keys that have the same prefix and shape as another key.</summary>
+    private bool IsEvidenceFor(KeyUse filled, KeyUse key) => filled is { IsFilled: true, IsTag: false } && !OwnedKey.IsMatch(filled.Name)
+        && dependencies.Any(one => one.Key == filled && one.IsInGet)
+        && GetPrefix(filled) is { Length: >= MinLength } prefix && key.Name.StartsWith(prefix, StringComparison.Ordinal)
+        && Signal.Covers(GetShape(filled), GetShape(key), ':');
 }

@@ -15,24 +15,26 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 
     public static ImpactAdvice Create(DrillTimeline timeline, IEnumerable<DrillResult> allResults)
     {
-        var results = allResults.Where(IsDueToFault).ToList();
+        var results = allResults.Where(result => result.Impact is not null && result.Scenario != DrillScenario.NoFault.Name).ToList();
         var all = timeline.Apps.ToDictionary(app => app.Name, app => RequestDependencies.Find(timeline, app).ToList());
         var profiles = timeline.Apps.ToDictionary(app => app.Name, app => app.Profile);
         var affected = (
             from result in results
             from request in result.Impact!.Requests
             where request.IsAffected
-            group request by (App: result.Resource, Label: request.Request) into same
+            group (Impact: request, Result: result) by (App: result.Resource, Label: request.Request) into same
             let waits = all[same.Key.App].FindAll(one =>
                 one.Command.Request == same.Key.Label && !RequestDependencies.FailsOpen(profiles[one.Command.App], one))
-            let failed = same.Sum(one => one.Failed)
-            let slowest = same.Max(one => one.MaxMilliseconds) / 1000.0
+            let failed = same.Sum(one => one.Impact.Failed)
+            let slowest = same.Max(one => one.Impact.MaxMilliseconds) / 1000.0
             orderby failed descending, slowest descending
-            select (Waits: waits, Text: Describe($"{same.Key.App}, {same.Key.Label}", waits, failed, slowest))).ToList();
+            let fixable = same.Any(one => IsDueToFault(one.Result)) ? waits : []
+            select (Waits: fixable, Text: Describe($"{same.Key.App}, {same.Key.Label}", waits, failed, slowest))).ToList();
+        var prefixes = new CachePrefixes([.. timeline.Apps.SelectMany(app => app.Keys)], [.. all.Values.SelectMany(one => one)]);
         var fixes =
             from app in timeline.Apps
-            let own = results.Where(result => result.Resource == app.Name).ToList()
-            select new AppFixBuilder(app, [.. all.Values.SelectMany(one => one).Where(one => one.Command.App == app.Name)]).Build(
+            let own = results.Where(result => result.Resource == app.Name && IsDueToFault(result)).ToList()
+            select new AppFixBuilder(app, prefixes).Build(
                 waits: [.. affected.SelectMany(one => one.Waits).Where(one => one.Command.App == app.Name)],
                 isUnhealthy: own.Exists(result => result.Impact!.Health is { IsAffected: true }),
                 isSlowToReconnect: own.Find(one => one.Scenario == DrillScenario.SilentConnections.Name)?.Seconds > MaxSilenceSeconds);
@@ -49,8 +51,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
     };
 
     /// <summary>Determines whether only the fault explains an impact. Any other finding has its own fix.</summary>
-    private static bool IsDueToFault(DrillResult result) => result.Impact is not null && result.Scenario != DrillScenario.NoFault.Name
-        && result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
+    private static bool IsDueToFault(DrillResult result) => result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
 
     private static string Describe(string request, List<Dependency> waits, int failed, double slowest)
     {

@@ -12,7 +12,8 @@ internal sealed record Dependency(RequestCommand Command, RedisLibrary Library, 
 {
     public bool IsInGet => Command.Request.StartsWith("GET ", StringComparison.Ordinal);
 
-    public bool IsWrite => Command.Signal.Kind == SignalKind.Write;
+    /// <summary>Gets a value indicating whether a request other than a GET replaces or removes a cache entry or a tag.</summary>
+    public bool IsInvalidation => !IsInGet && (Command.Signal.IsDeletion || Command.Signal.Command is "HMSET" or "HSET");
 }
 
 /// <summary>Maps the Redis commands of requests to the libraries that send them.</summary>
@@ -22,7 +23,7 @@ internal static partial class RequestDependencies
     private static partial Regex SignalRChannel { get; }
 
     /// <summary>Matches the version of FusionCache's format, which it adds to each key and to the channel of its backplane.</summary>
-    [GeneratedRegex(@"^v\d:|:v\d$|__fc:|Backplane", RegexOptions.NonBacktracking)]
+    [GeneratedRegex(@"^v\d:|:v\*$|__fc:|Backplane", RegexOptions.NonBacktracking)]
     private static partial Regex FusionCacheName { get; }
 
     /// <summary>Returns the dependencies of all requests to an app, including those in the apps that it calls.</summary>
@@ -37,9 +38,12 @@ internal static partial class RequestDependencies
     public static bool FailsOpen(AppProfile app, Dependency dependency) => app.Features.HasFlag(AppFeatures.Resilience) && dependency switch
     {
         { Library: RedisLibrary.OutputCache } => true,
-        { Library: RedisLibrary.HybridCache or RedisLibrary.DistributedCache, Key: { } key, IsWrite: false } => IsDeclared(app, key),
+        { Library: RedisLibrary.HybridCache or RedisLibrary.DistributedCache, Key: { } key } =>
+            (key.IsTag && !dependency.IsInvalidation) || (IsDeclared(app, key) && (!dependency.IsInvalidation || DefersInvalidations(app))),
         _ => false,
     };
+
+    public static bool DefersInvalidations(AppProfile app) => app.GetSetting("DeferInvalidations").Contains(bool.TrueString);
 
     public static bool IsDeclared(AppProfile app, KeyUse key) =>
         app.GetSetting("CacheKeyPrefixes").Any(prefix => key.NameOrTag.StartsWith(prefix, StringComparison.Ordinal))
@@ -59,12 +63,12 @@ internal static partial class RequestDependencies
     {
         var (signal, features) = (command.Signal, sender.Profile.Features);
         bool IsFusionCache(string name) => features.HasFlag(AppFeatures.FusionCache) && FusionCacheName.IsMatch(name);
-        if (signal.Pattern == Signal.OutputCache)
+        if (signal.Pattern!.StartsWith(Signal.OutputCache, StringComparison.Ordinal))
         {
             return [new(command, RedisLibrary.OutputCache)];
         }
 
-        if (signal.Command == "PUBLISH" && features.HasFlag(AppFeatures.SignalR) && SignalRChannel.IsMatch(signal.Pattern!))
+        if (signal.Command == "PUBLISH" && features.HasFlag(AppFeatures.SignalR) && SignalRChannel.IsMatch(signal.Pattern))
         {
             return [new(command, RedisLibrary.SignalR)];
         }
@@ -72,6 +76,6 @@ internal static partial class RequestDependencies
         var isCacheCommand = signal.IsDeletion || signal.Command is "HMGET" or "HGET" or "HMSET" or "HSET" or "EXPIRE";
         return sender.Keys.Where(key => isCacheCommand && key.Pattern == signal.Pattern)
             .Select(key => new Dependency(command, IsFusionCache(key.Name) ? RedisLibrary.FusionCache : key.Library, key))
-            .DefaultIfEmpty(new(command, IsFusionCache(signal.Pattern!) ? RedisLibrary.FusionCache : RedisLibrary.Direct));
+            .DefaultIfEmpty(new(command, IsFusionCache(signal.Pattern) ? RedisLibrary.FusionCache : RedisLibrary.Direct));
     }
 }

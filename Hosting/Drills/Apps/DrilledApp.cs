@@ -178,7 +178,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
         }
 
         var profile = Timeline.Profile with { Settings = [.. _settings.Keys] };
-        var reported = profile.GetSetting("DeferInvalidations").Any() ? AppFeatures.Resilience : AppFeatures.None;
+        var reported = profile.GetSetting("AddRedisResilience").Contains(bool.TrueString) ? AppFeatures.Resilience : AppFeatures.None;
         Timeline.Profile = profile with { Features = profile.Features | Traffic.Features | reported };
         lock (Traffic.Gate)
         {

@@ -15,8 +15,9 @@ internal static class StartupHooks
     public static IDisposable Add(IEnumerable<IResource> resources, bool disablesLocalCache)
     {
         // Aspire evaluates the annotations again for each start. It caches a result in the annotation, so projects can't share one.
-        var hook = SaveHook();
-        var annotations = resources.Where(resource => ProjectPackages.FindProject(resource) is not null).Distinct().ToDictionary(
+        var projects = resources.Where(resource => ProjectPackages.FindProject(resource) is not null).Distinct().ToList();
+        var hook = projects.Count > 0 ? SaveHook() : string.Empty;
+        var annotations = projects.ToDictionary(
             resource => resource,
             _ => new EnvironmentCallbackAnnotation((Dictionary<string, object> variables) =>
             {

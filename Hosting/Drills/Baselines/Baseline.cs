@@ -90,15 +90,15 @@ internal sealed class Baseline
     public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
 
     /// <summary>
-    /// Gets the subscriptions of the SignalR hubs that publish nothing regularly. If Redis is down at startup, such a hub subscribes when
-    /// its first user connects.
+    /// Gets the subscriptions of the SignalR hubs that have no user and publish nothing regularly. If Redis is down at startup, such a hub
+    /// subscribes when its first user connects.
     /// </summary>
     public IEnumerable<Signal> OnDemand =>
         from groups in Subscriptions.Keys
         where groups.Pattern?.EndsWith(SignalRGroups, StringComparison.Ordinal) == true
         let hub = $"{groups.Pattern![..^SignalRGroups.Length]}:"
         let channels = Watched.Where(signal => signal.Pattern?.StartsWith(hub, StringComparison.Ordinal) == true)
-        where !channels.Any(signal => signal.Command == "PUBLISH")
+        where !channels.Any(signal => signal.Command == "PUBLISH" || signal.Pattern!.Contains(":connection:"))
         from subscription in channels.Intersect(Subscriptions.Keys)
         select subscription;
 

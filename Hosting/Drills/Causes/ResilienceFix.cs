@@ -24,8 +24,9 @@ internal static class ResilienceFix
     public static string GetSetup(AppProfile app)
     {
         var requirement = FindClient(app)!.IsOlderThan(MinClient) ? $" It requires StackExchange.Redis {MinClient} or later." : null;
+        var call = app.GetSetting("AddRedisResilience").Any() ? "doesn't call it" : "the drill can't tell whether it's active";
         return app.Features.HasFlag(AppFeatures.Resilience) ? $"{Package} is already active."
-            : app.Features.HasFlag(AppFeatures.ResiliencePackage) ? $"The app references {Package}, but doesn't call it."
+            : app.Features.HasFlag(AppFeatures.ResiliencePackage) ? $"The app references {Package}, but {call}."
             : $"Add the {Package} package.{requirement}";
     }
 

@@ -19,7 +19,7 @@ internal static class BudgetCheck
         {
             var (maxErrors, maxLatency) = options.GetBudget(trial.App.Name, label);
             var request = impact.Requests.FirstOrDefault(one => one.Request == label) ?? new();
-            if ((maxErrors, maxLatency) is not (null, null) && FindObstacle(request, impact) is { } reason)
+            if ((maxErrors, maxLatency) is not (null, null) && FindObstacle(request, impact, maxErrors) is { } reason)
             {
                 yield return new(CheckStatus.Unknown, $"budget of {label}", $"The budget of {label} can't be checked, because {reason}.");
             }
@@ -40,11 +40,15 @@ internal static class BudgetCheck
 
     private static CheckResult Fail(string subject, string text) => CheckResult.Harm(subject, text, Exceeded, "exceeded its budget");
 
+    /// <summary>Determines whether the results that were left out could have exceeded the error budget, or are the majority.</summary>
+    private static bool IsTooMany(int leftOut, DrillRequestImpact request, double? maxErrors) =>
+        leftOut > request.Sent || leftOut > maxErrors * (leftOut + request.Sent);
+
     /// <summary>Returns the reason that too few requests met the fault to verify a budget, or null if enough did.</summary>
-    private static string? FindObstacle(DrillRequestImpact request, DrillImpact impact) => request switch
+    private static string? FindObstacle(DrillRequestImpact request, DrillImpact impact, double? maxErrors) => request switch
     {
-        _ when request.RateLimited > request.Sent => "the app's own rate limit rejected most requests",
-        _ when request.NotSent > request.Sent => "earlier steps kept it from being sent",
+        _ when IsTooMany(request.RateLimited, request, maxErrors) => "the app's own rate limit rejected too many requests",
+        _ when IsTooMany(request.NotSent, request, maxErrors) => "earlier steps kept it from being sent",
         { Sent: 0 } => "its impact wasn't measured",
         _ when impact.FaultSeconds > LongFault && 2 * request.HeldUp > request.Sent => "earlier steps held it up. Move it up in its file",
         _ => null,

@@ -23,7 +23,6 @@ internal static class CheckList
         AbandonedJobCheck.Run,
         InvalidationCheck.Run,
         LostKeyCheck.Run,
-        SessionCheck.Run,
     ];
 
     /// <summary>Gets the checks of what users saw. They run after a trial, because its impact lasts until the recovery.</summary>
@@ -31,6 +30,7 @@ internal static class CheckList
     [
         BudgetCheck.Run,
         (trial, _, _) => StaleReadCheck.Run(trial),
+        (trial, _, _) => SessionCheck.Run(trial),
         (trial, _, _) => RateLimitCheck.Run(trial),
     ];
 }

@@ -12,7 +12,8 @@ internal static class ReplicaCheck
         const string text = "It keeps publishing to a replica, which accepts the messages but doesn't forward them. "
             + "Subscribers on the new primary miss them.";
         double[] times = [.. trial.After.Samples.Where(one => one.Connections.ReplicaPublishes > 0).Select(one => one.Time)];
-        return times is [] ? [] : [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times)];
+        var canRecur = trial.Last.Connections.OnReplica > 0;
+        return times is [] ? [] : [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times, canRecur)];
     }
 
     private static IEnumerable<CheckResult> CheckWrites(Trial trial)

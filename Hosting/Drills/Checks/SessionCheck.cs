@@ -5,6 +5,9 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Warns if a request succeeded although its session couldn't be read or saved. ASP.NET Core only logs such errors.</summary>
 internal static class SessionCheck
 {
+    /// <summary>The words that identify this warning. Reports show it before any other.</summary>
+    public const string Failure = "session commands failed";
+
     /// <summary>The seconds after a response in which the session can still be saved and sampled.</summary>
     private const double Margin = 2 * AppSample.Interval;
 
@@ -19,7 +22,7 @@ internal static class SessionCheck
             .Any(result => result.End + Margin <= trial.Now && Lacks(sender, command.Signal, result))
         select CheckResult.Warning(
             $"session of {sender.Name}",
-            $"{sender.Name} returned successful responses while its session commands failed. Users can see an empty cart, or lose a "
+            $"{sender.Name} returned successful responses while its {Failure}. Users can see an empty cart, or lose a "
             + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.");
 
     /// <summary>Determines whether a request succeeded while no command of this kind did.</summary>

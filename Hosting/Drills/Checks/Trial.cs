@@ -49,10 +49,11 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     public double GetWindow(double resumed) => Math.Min(now - resumed, Math.Max(timeline.SettleTime, (now - resumed) / 2));
 
     /// <summary>Checks that an event no longer recurs, given the times of the samples after the fault in which it occurred.</summary>
-    public CheckResult CheckEvents(string subject, string text, DrillCause? cause, IReadOnlyList<double> times)
+    /// <remarks>If its cause is known to remain, as <paramref name="canRecur"/> says, a short pause isn't enough.</remarks>
+    public CheckResult CheckEvents(string subject, string text, DrillCause? cause, IReadOnlyList<double> times, bool canRecur = false)
     {
         var gap = times.Zip(times.Skip(1), (earlier, later) => later - earlier).Append(0).Max();
-        var isOver = now - times[^1] > Math.Min((2 * gap) + 1, DoubtTime);
+        var isOver = now - times[^1] > (canRecur ? DoubtTime : Math.Min((2 * gap) + 1, DoubtTime));
         return new(CheckResult.Decide(isOver, times.Count >= LastingSamples), subject, text, cause)
         {
             Since = times[^1],

@@ -82,7 +82,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
 
     private IEnumerable<string> GetSteps(bool isShort)
     {
-        var file = facts.SavedPath is null ? "an .http file" : "a copy of the saved file";
+        var file = facts.SavedPath is null ? "an .http file" : $"a copy of {facts.SavedPath}";
         foreach (var app in Apps.Where(app => judge.GetBaseline(app).FailingRequests.Keys
             .Except(facts.Requests.Where(one => one.Kind == ReachKind.NeedsLogin).Select(one => one.Label)).Any()))
         {
@@ -159,6 +159,9 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             : null;
     }
 
+    private static bool IsTag(string pattern) =>
+        pattern.Contains(KeyUse.TagMarker) || pattern.Contains("__fc:") || pattern.Contains($"{Signal.OutputCache}'s");
+
     /// <summary>Returns the patterns of the keys that requests find or fill, but don't write regularly.</summary>
     private IEnumerable<string> GetCacheKeys(AppTimeline app)
     {
@@ -169,8 +172,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             .Concat(hasLocalCache && (!facts.HasDiscovered || facts.Has(ReachKind.None)) ? app.Signals : []);
         return
             from read in used
-            where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !CachePrefixes.IsStateName(read.Pattern)
-            where !read.Pattern!.Contains(KeyUse.TagMarker) && !read.Pattern.Contains("__fc:")
+            where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !CachePrefixes.IsStateName(read.Pattern) && !IsTag(read.Pattern)
             let kinds = app.Signals.Where(signal => signal.Pattern == read.Pattern).Select(signal => signal.Kind)
             where !kinds.Contains(SignalKind.Result) && (kinds.Contains(SignalKind.Write) || !kinds.Contains(SignalKind.Miss))
             where !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsStored && signal.Pattern == read.Pattern)

@@ -57,7 +57,7 @@ internal static class Impacts
         var all = trial.App.Requests[label];
         var limited = all.Where(one => one.Start >= trial.Phase.Start).Where(RateLimitCheck.FindOwn(trial, label)).ToArray();
         var ready = GetReadyTime(trial, all);
-        var impact = Measure(trial, label, [.. all.Except(limited).Except(GetWarmUp(trial, all, normal))], normal, ready, end);
+        var impact = Measure(trial, label, [.. all.Except(limited).Except(GetWarmUp(trial, label, normal))], normal, ready, end);
         return impact with { RateLimited = limited.Count(result => result.Start <= end) };
     }
 
@@ -104,12 +104,13 @@ internal static class Impacts
     /// Returns the first requests of a restarted app that were only about as slow as after a start with a healthy Redis. The app must
     /// then have become fast while Redis was still down, because it may otherwise have been waiting for Redis.
     /// </summary>
-    private static IEnumerable<RequestResult> GetWarmUp(Trial trial, List<RequestResult> all, RequestBaseline normal)
+    private static IEnumerable<RequestResult> GetWarmUp(Trial trial, string label, RequestBaseline normal)
     {
-        var during = all.FindAll(result => result.IsSuccess && result.Start >= trial.Phase.Start && result.End < trial.Phase.FaultEnd);
+        var during = trial.App.Requests[label]
+            .FindAll(result => result.IsSuccess && result.Start >= trial.Phase.Start && result.End < trial.Phase.FaultEnd);
         var warm = trial.Phase.RestartsApps ? during.Find(result => !normal.IsSlow(result)) : null;
         var slowest = trial.Timeline.GetCompleted(PhaseKind.Startup)
-            .SelectMany(start => trial.App.Requests.Keys.SelectMany(trial.App.GetPeriod(start.Start, start.End!.Value).GetRequests))
+            .SelectMany(start => trial.App.GetPeriod(start.Start, start.End!.Value).GetRequests(label))
             .Where(result => result.IsSuccess).Max(result => (double?)result.Duration);
         return during.Where(result => result.Start < warm?.Start && result.Duration <= StartTolerance * slowest);
     }

@@ -15,19 +15,21 @@ internal sealed partial class CacheEntries
     private const int MaxKeyBytes = 1024;
     private const int GuidLength = 36;
 
+    /// <summary>The first byte of a saved ASP.NET Core session, which is the version of its format.</summary>
+    private const byte SessionFormat = 2;
+
     /// <summary>The offset of the payload's length in a HybridCache entry, and the number of bytes after the payload.</summary>
     private static readonly (int Length, int Trailer) HybridLayout = (13, 2);
 
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly KeyPatterns _names = new() { KeepsVersions = true };
-    private bool _hasRemovedTag;
 
     /// <summary>Gets or sets a value indicating whether a fault has begun. From then on, a write can follow a read that failed.</summary>
     public bool HasFault { get; set; }
 
-    /// <summary>Matches an empty value, a flag, a number, or a random code. Such a value is more likely state than loaded data.</summary>
-    [GeneratedRegex("""(?i)^"?(true|false|null|[0-9a-f-]*)"?$""", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    /// <summary>Matches a single short token, such as a flag, a number, or a code. It's more likely state than loaded data.</summary>
+    [GeneratedRegex("""^"?[\w+/=.:-]{0,64}"?$""", RegexOptions.NonBacktracking)]
     private static partial Regex Placeholder { get; }
 
     /// <summary>Records a command of Microsoft's Redis cache. For a read, returns the entry that needs the reply.</summary>
@@ -46,17 +48,23 @@ internal sealed partial class CacheEntries
             return null;
         }
 
-        // The session middleware either refreshes its key, with a read that omits the data field, or writes version 2 of its format.
+        // The session middleware either refreshes its key, with a read that omits the data field, or writes its own format.
         var isRefresh = arguments.Remaining == 1;
         var value = arguments.After(4);
-        entry.IsSession |= (isRefresh || value is [2, ..]) && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
+        entry.IsSession |= (isRefresh || value is [SessionFormat, ..])
+            && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
         if (command == "HMGET")
         {
             return entry;
         }
 
         OnWrite(entry, value);
-        _hasRemovedTag |= pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal);
+        foreach (var tagged in _entries.Values.Where(one => one.IsHybrid && pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal)))
+        {
+            // After a tag is removed, HybridCache finds the old entry in Redis, rejects it, and loads the value again.
+            tagged.OpenMisses = Math.Max(tagged.OpenMisses, 1);
+        }
+
         return null;
     }
 
@@ -71,9 +79,12 @@ internal sealed partial class CacheEntries
             .. from pair in _entries
                group pair.Value by (pair.Value.Pattern, Name: GetName(pair.Key)) into same
                let library = same.Any(one => one.IsHybrid) || same.Key.Name.Contains(KeyUse.TagMarker) ? RedisLibrary.HybridCache
-                   : same.Any(one => one.IsSession) ? RedisLibrary.Session
+                   : same.Any(one => one.IsSession) && !same.Any(one => one.IsFilled) ? RedisLibrary.Session
                    : RedisLibrary.DistributedCache
-               select new KeyUse(same.Key.Pattern, same.Key.Name, library, same.Any(one => one.IsFilled), same.Any(one => one.IsUpdated)),
+               select new KeyUse(same.Key.Pattern, same.Key.Name, library, same.Any(one => one.IsFilled), same.Any(one => one.IsUpdated))
+               {
+                   IsMissed = same.Any(one => one.OpenMisses > 0),
+               },
         ];
     }
 
@@ -94,11 +105,10 @@ internal sealed partial class CacheEntries
 
     private void OnWrite(Entry entry, ReadOnlySpan<byte> value)
     {
-        // After a tag is removed, HybridCache finds the old entry in Redis, rejects it, and loads the value again.
         entry.IsHybrid |= IsHybrid(value);
-        var isFill = entry.WasMissing == true || (entry is { WasMissing: false, IsHybrid: true } && _hasRemovedTag);
-        entry.IsFilled |= isFill && HasData(value);
-        entry.IsUpdated |= !isFill && !HasFault;
+        entry.IsFilled |= entry.OpenMisses > 0 && value is not [SessionFormat, ..] && HasData(value);
+        entry.IsUpdated |= entry.OpenMisses == 0 && !HasFault;
+        entry.OpenMisses = Math.Max(entry.OpenMisses - 1, 0);
     }
 
     private Entry? Find(string text, string pattern)
@@ -115,8 +125,8 @@ internal sealed partial class CacheEntries
     /// <summary>Holds the history of one key.</summary>
     internal sealed record Entry(string Pattern)
     {
-        /// <summary>Gets or sets a value indicating whether the latest read was a miss, or null if the key hasn't been read.</summary>
-        public bool? WasMissing { get; set; }
+        /// <summary>Gets or sets the number of misses that no write has followed yet. Overlapping requests each miss and fill.</summary>
+        public int OpenMisses { get; set; }
 
         public bool IsSession { get; set; }
 

@@ -192,7 +192,7 @@ internal sealed class ConnectionTap
         }
 
         _isWaitTrusted |= request.CanBlock;
-        request.Entry?.WasMissing = IsEmpty(reply);
+        request.Entry?.OpenMisses += IsEmpty(reply) ? 1 : 0;
         Publishes += request.Name is "PUBLISH" or "SPUBLISH" ? 1 : 0;
         _traffic.Count(activity, _process, signal.IsDeletion ? request.Arguments : 1);
         if (request.IsPoll ? !IsEmpty(reply) : signal.Kind == SignalKind.Read && IsEmpty(reply))

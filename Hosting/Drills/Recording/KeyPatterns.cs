@@ -35,7 +35,7 @@ internal sealed class KeyPatterns
     private readonly Node _root = new(string.Empty);
     private int _nodes;
 
-    /// <summary>Gets a value indicating whether a segment such as <c>v2</c> is kept, unless it ends the key.</summary>
+    /// <summary>Gets a value indicating whether a version such as <c>v2:</c> is kept in the first two segments.</summary>
     public bool KeepsVersions { get; init; }
 
     /// <summary>Returns the pattern of a key. No memory is allocated for a pattern that has been returned before.</summary>
@@ -44,9 +44,14 @@ internal sealed class KeyPatterns
     public string Get(ReadOnlySpan<byte> key, bool hidesFirstWords = false)
     {
         var text = key[..Math.Min(key.Length, MaxKeyBytes)];
-        if (text.IndexOf("__MSOC"u8) >= 0)
+        if (text.IndexOf("__MSOC"u8) is >= 0 and var marker)
         {
-            return Signal.OutputCache;
+            return Signal.OutputCache + text[(marker + "__MSOC".Length)..] switch
+            {
+                [(byte)'T'] => "'s list of tags",
+                [(byte)'T', ..] => "'s tags",
+                _ => null,
+            };
         }
 
         text = text.IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var binary ? text[..binary] : text;
@@ -68,7 +73,8 @@ internal sealed class KeyPatterns
                 continue;
             }
 
-            var isVersion = KeepsVersions && end > 0 && segment is [(byte)'v' or (byte)'V', >= (byte)'0' and <= (byte)'9'];
+            var isVersion = KeepsVersions && end > 0 && segment is [(byte)'v' or (byte)'V', >= (byte)'0' and <= (byte)'9']
+                && node.Pattern.AsSpan().Count(':') <= 1;
             var length = end == 0 || isVersion ? Encoding.ASCII.GetChars(segment, buffer) : Mask(segment, buffer);
             node = GetChild(node, buffer[..length], isWord: end != 0, hidesFirstWords);
         }

@@ -40,7 +40,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         {
             Name = name,
             Outcome = outcome,
-            Summary = DescribeImpact(results) + summary + (abortReason is null ? DescribeGaps(results) : null)
+            Summary = DescribeImpact(results, harms) + summary + (abortReason is null ? DescribeGaps(results) : null)
                 + (options.Omissions.Count > 0 && abortReason is null ? $" Left out: {string.Join(", ", options.Omissions)}." : null),
             Scenarios = [.. scenarios.Select(one => one with { Proof = judge.Timeline.FindTrial(one.Name)?.Proof })],
             Resources = [.. Apps.Select(app => Coverage.Describe(app, judge.HasBaseline ? judge.GetBaseline(app) : null))],
@@ -61,7 +61,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
     }
 
     /// <summary>Returns a sentence that says what users saw, with a trailing space, or null if no scenario has completed.</summary>
-    private static string? DescribeImpact(DrillResult[] results)
+    private static string? DescribeImpact(DrillResult[] results, string[] harms)
     {
         var impacts = results.Where(result => result.Impact is not null).ToList();
         var requests = impacts.SelectMany(result => result.Impact!.Requests).ToList();
@@ -70,15 +70,16 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             return impacts.Count == 0 ? null : "The impact on users is unknown, because no request was measured. ";
         }
 
+        var hidden = harms.Any(harm => harm.Contains(SessionCheck.Failure)) ? "Sessions failed without an error. " : null;
         if (requests.FindAll(request => request.IsAffected) is not [_, ..] affected)
         {
-            return "The faults made no request fail or wait. ";
+            return $"{hidden}No measured request failed or waited because of a fault. ";
         }
 
         var scenarios = impacts.Where(one => one.Impact!.Requests.Any(request => request.IsAffected)).DistinctBy(one => one.Scenario);
         var failures = affected.Sum(one => one.Failed) is > 0 and var failed ? $"saw {Units.Count(failed, "failed request")} and " : null;
         return $"Users {failures}waited up to {Units.Time(affected.Max(one => one.MaxMilliseconds) / 1000.0)}, "
-            + $"in {Units.Count(scenarios.Count(), "scenario")}. ";
+            + $"in {Units.Count(scenarios.Count(), "scenario")}. {hidden}";
     }
 
     /// <summary>Returns sentences that qualify a verdict, each with a leading space.</summary>

@@ -21,11 +21,6 @@ internal static class ReportFiles
     private static readonly ReportPage Page =
         new(["base.css", "drill.css"], ["dom.js", "drill-chart.js", "drill-comparison.js", "drill-view.js", "drill-report.js"]);
 
-    private static readonly string[] Extensions = ["html", "md", "junit.xml", "json"];
-
-    /// <summary>Returns the paths of a saved report in each format.</summary>
-    public static IEnumerable<string> GetPaths(string htmlPath) => Extensions.Select(one => Path.ChangeExtension(htmlPath, one));
-
     /// <summary>Saves the files and the timeline, and returns the report with their path or with a warning.</summary>
     public static DrillReport Save(DrillReport report, DrillTimeline timeline, string? directory, DateTimeOffset now)
     {

@@ -34,15 +34,19 @@ internal sealed class ReportScreen(DrillReport report, int width)
 
         // The fixes explain an exceeded budget.
         var causes = report.Causes.Where(cause => cause.Id != BudgetCheck.Exceeded.Id || report.Advice.Fixes.Count == 0);
-        foreach (var (index, cause) in causes.Index())
+        foreach (var cause in causes)
         {
-            AddFinding(cause, index == 0 ? Priority.High : Priority.Medium);
+            AddFinding(cause);
         }
 
-        report.Advice.Fixes.ToList().ForEach(AddFix);
-        foreach (var (index, harm) in report.Harms.Index())
+        foreach (var (index, fix) in report.Advice.Fixes.OrderBy(fix => fix.Code is null).Index())
         {
-            Add("end", index == 0 ? Priority.Highest : Priority.Low, Wrap($"Warning: {harm}", indent: ""));
+            AddFix(fix, index == 0 ? Priority.Highest : Priority.High);
+        }
+
+        foreach (var harm in report.Harms)
+        {
+            Add("end", harm.Contains(SessionCheck.Failure) ? Priority.Highest : Priority.Low, Wrap($"Warning: {harm}", indent: ""));
         }
 
         Add("end", Priority.Required, GetNextStep() is { } step ? Wrap($"Next step: {step}", indent: "") : []);
@@ -72,30 +76,47 @@ internal sealed class ReportScreen(DrillReport report, int width)
     private void Add(string section, Priority priority, IEnumerable<string> lines) =>
         _parts.AddRange(lines.ToArray() is [_, ..] all ? [new Part(section, priority, all)] : []);
 
-    private void AddFinding(DrillCause cause, Priority priority)
+    private void AddFinding(DrillCause cause)
     {
         var (result, finding) = report.Results.SelectMany(one => one.Findings, (result, finding) => (result, finding))
-            .First(one => one.finding.Cause == cause.Id);
+            .Where(one => one.finding.Cause == cause.Id).MinBy(one => one.finding.IsAccepted);
         var advice = cause.Advice.Split(ResilienceFix.Alternative);
         var code = cause.Code is not null && advice.Length == 1 ? " The code is in the full report." : null;
-        var evidence = finding.Evidence.Take(1).Prepend($"{result.Resource}, {result.Scenario}:");
-        Add(cause.Id, finding.IsAccepted ? Priority.Low : priority,
+        var evidence = finding.Evidence.Take(1).Prepend($"{result.Resource}, {result.Scenario}{ReportText.GetMark(finding.IsAccepted)}:");
+        Add(cause.Id, finding.IsAccepted ? Priority.Low : Priority.High,
             [.. Wrap(cause.Title, indent: ""), .. Wrap(string.Join(' ', evidence)), .. Wrap($"Fix: {advice[0].TrimEnd()}{code}")]);
     }
 
-    /// <summary>Adds a fix as one part, so that its code is never shown without its conditions.</summary>
-    private void AddFix(AppFix fix) => Add($"fix {fix.App}", fix.Code is null ? Priority.Medium : Priority.High,
-    [
-        $"Fix for {fix.App}:", .. Wrap(string.Join(' ', fix.Steps)), .. fix.Code?.Split('\n').Select(line => $"    {line}") ?? [],
-        .. fix.Limits.SelectMany(limit => Wrap(limit)),
-    ]);
+    /// <summary>Adds a fix. Its code and steps are one part, so that the code is never shown without its conditions.</summary>
+    private void AddFix(AppFix fix, Priority priority)
+    {
+        if (fix.Code?.Split('\n').Select(line => $"    {line}") is { } code)
+        {
+            Add($"fix {fix.App}", priority, [$"Fix for {fix.App}:", .. Wrap(string.Join(' ', fix.Steps)), .. code]);
+        }
+
+        if (fix.Limits.Count > 0)
+        {
+            var heading = fix.Code is null ? $"No code to paste for {fix.App}:" : $"What that leaves in {fix.App}:";
+            Add($"fix {fix.App}", Priority.Medium, [heading, .. Wrap(string.Join(' ', fix.Limits))]);
+        }
+    }
 
     private string? GetNextStep()
     {
+        var coverage = report.Coverage.Select(CoverageAdvice.FindStep).FirstOrDefault(step => step is not null);
+        if (coverage is not null && report.Advice.Requests.Count == 0 && report.Outcome == DrillOutcome.Passed)
+        {
+            return coverage;
+        }
+
         if (report.Advice.Fixes.Any(fix => fix.Code is not null))
         {
-            return "Apply the fix, and run the drill again with these options:\n"
-                + "--scenarios outage,slow-redis --max-errors 1% --max-latency 1s";
+            // A budget can't be met while a request still depends on Redis.
+            var scenarios = report.Results.Where(one => one is { Findings.Count: > 0, IsAccepted: false }).Select(one => one.Scenario)
+                .Union([DrillScenario.Outage.Name, DrillScenario.SlowRedis.Name]);
+            var budget = report.Advice.Fixes.All(fix => fix.Limits.Count == 0) ? " --max-errors 1% --max-latency 1s" : null;
+            return $"Apply the fix, and run the drill again with these options:\n--scenarios {string.Join(',', scenarios)}{budget}";
         }
 
         if (report.Outcome == DrillOutcome.Inconclusive && ReportGrid.HasResults(report) && report.Results
@@ -105,7 +126,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
             return $"Find out why {undecided.Resource} has no verdict in {undecided.Scenario}. {reason}";
         }
 
-        return ReportText.GetHint(report) ?? report.Coverage.Select(CoverageAdvice.FindStep).FirstOrDefault(step => step is not null);
+        return ReportText.GetHint(report) ?? coverage;
     }
 
     /// <summary>Breaks text at spaces. A word that's longer than a line stays whole.</summary>

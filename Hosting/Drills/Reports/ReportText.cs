@@ -100,7 +100,7 @@ internal static class ReportText
     private static ReportSection CreateSection(string heading, IEnumerable<string> lines) =>
         new(heading, [.. lines.Select(line => (line, Array.Empty<string>()))]);
 
-    private static string? GetMark(bool isAccepted) => isAccepted ? " (accepted)" : null;
+    public static string? GetMark(bool isAccepted) => isAccepted ? " (accepted)" : null;
 
     private static string? GetTime(string prefix, DrillResult result, string? suffix = null) =>
         result.Seconds is { } seconds ? string.Create(CultureInfo.InvariantCulture, $"{prefix}{seconds} s{suffix}") : null;

@@ -18,6 +18,7 @@ internal static class SettingsReport
         var types = services.Select(service => service.ServiceType)
             .Where(type => type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IConfigureOptions<>))
             .Select(type => type.GenericTypeArguments[0]).Where(type => Properties.ContainsKey(type.Name)).Distinct().ToList();
+        Console.WriteLine($"Redis drill: AddRedisResilience is \"{types.Exists(type => type.Name == "RedisResilienceOptions")}\".");
         foreach (var type in types)
         {
             Action<object> log = options => Guard.Run(() => Log(options));

@@ -24,6 +24,9 @@ internal sealed record KeyUse(string Pattern, string Name, RedisLibrary Library,
     /// <summary>The text that precedes a tag in the key with which HybridCache records the tag's removal.</summary>
     public const string TagMarker = "__MSFT_HCT__";
 
+    /// <summary>Gets a value indicating whether a read has missed one of the keys, and no write has followed.</summary>
+    public bool IsMissed { get; init; }
+
     internal bool IsTag => Name.StartsWith(TagMarker, StringComparison.Ordinal);
 
     internal string NameOrTag => IsTag ? Name[TagMarker.Length..] : Name;

@@ -28,7 +28,7 @@ internal sealed record Signal(SignalKind Kind, string Command, string? Pattern, 
     /// <summary>The characters that separate the segments of a key or channel.</summary>
     public const string Separators = ":/#{}|=?&,;()[] ";
 
-    /// <summary>The pattern of all keys of ASP.NET Core's output cache, which consist of whole URLs.</summary>
+    /// <summary>The pattern of the entries of ASP.NET Core's output cache, and the start of the patterns of its tags.</summary>
     public const string OutputCache = "the output cache";
 
     private static readonly char[] SeparatorList = [.. Separators];

@@ -19,6 +19,8 @@ public sealed class CheckTests
         ["only counts errors"] = _ => new() { Writes = 0, Other = (new(SignalKind.Write, "INCR", "errors"), 4) },
         ["stays on a replica"] = time => new() { Writes = 0, Error = time < 0 ? "READONLY" : null, State = Has(new(1, OnReplica: 1)) },
         ["publishes to a replica"] = time => new() { State = Has(new(1, OnReplica: 1, ReplicaPublishes: time % 4 == 0 ? 1 : 0)) },
+        ["rarely publishes to a replica"] = time =>
+            new() { State = Has(new(1, OnReplica: 1, ReplicaPublishes: time % 10 == 1 ? 1 : 0)) },
         ["stops publishing to a replica"] = time => new() { State = Has(new(1, OnReplica: 1, ReplicaPublishes: time < 9 ? 1 : 0)) },
         ["is always rate limited"] = time => new() { Status = time > 2 ? "429" : "200" },
         ["stays silent"] = _ => new() { Writes = 0, State = Has(new(1, Silent: 1)) },
@@ -47,6 +49,7 @@ public sealed class CheckTests
     [InlineData("changes the keys", "wrong-keys", "SET on *")]
     [InlineData("only counts errors", "unknown", "has stopped")]
     [InlineData("stays on a replica", "stays-on-replica", "READONLY")]
+    [InlineData("rarely publishes to a replica", "stays-on-replica", "keeps publishing")]
     [InlineData("publishes to a replica", "stays-on-replica", "keeps publishing")]
     [InlineData("is always rate limited", "unknown", "returns 429")]
     [InlineData("stays silent", "ignores-silence", "silent")]

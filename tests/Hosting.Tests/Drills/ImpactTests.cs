@@ -50,11 +50,14 @@ public sealed class ImpactTests
     public void The_rate_limit_of_an_app_is_left_out_with_a_warning(string status, double from, double until)
     {
         var drill = new SimulatedDrill().Trial(time => time >= from && time <= until ? new() { Status = status } : new());
-        drill.Options.MaxErrors = 0;
 
         drill.Report.AssertPassed();
         Assert.False(drill.Result.Impact!.IsAffected);
         Message.Names(Assert.Single(drill.Report.Warnings), "GET /", "429", "left out");
+
+        // The fault might have caused the rejections, so they can't count toward a budget either way.
+        drill.Options.MaxErrors = 0;
+        Assert.Equal(from < 0 ? DrillOutcome.Inconclusive : DrillOutcome.Passed, drill.Result.Outcome);
     }
 
     [Theory]

@@ -22,6 +22,9 @@ public sealed class KeyPatternTests
     [InlineData("page:/products/17/reviews", "page:/products/*/reviews")]
     [InlineData("name:<script>", "name:*")]
     [InlineData("city:Zürich:weather", "city:*")]
+    [InlineData("shop__MSOCV_GET/products/1", "the output cache")]
+    [InlineData("__MSOCT_products", "the output cache's tags")]
+    [InlineData("__MSOCT", "the output cache's list of tags")]
     [InlineData("", "")]
     public void A_pattern_keeps_words_and_hides_identifiers(string key, string pattern) => Assert.Equal(pattern, Get(key));
 

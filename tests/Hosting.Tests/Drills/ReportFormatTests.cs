@@ -101,13 +101,13 @@ public sealed class ReportFormatTests
             Advice = new(
                 [.. apps.Select(app => $"{app}, GET /: up to 5 s.")],
                 [.. apps.Select(app => new AppFix(app, [advice], "A();\nB();", []))]),
-            Harms = ["The session failed."],
+            Harms = ["Other.", "Its session commands failed."],
         };
 
         var text = new ReportScreen(report, width).Write();
 
         Assert.InRange(text.Split('\n').Sum(line => Math.Max(1, (line.Length + width - 1) / width)), 30, ReportScreen.MaxLines);
-        Message.Names(text, "service-1, GET /", "Fix for service-1:", "first.\n    A();\n    B();", "The session failed.", report.Path);
+        Message.Names(text, "service-1, GET /", "Fix for service-1:", "first.\n    A();\n    B();", "session commands", report.Path);
         Message.Names(text, "Omitted");
         Assert.EndsWith("\nUsers waited.", text, StringComparison.Ordinal);
     }

@@ -18,7 +18,7 @@ public sealed class ResilienceAdviceTests
 
     [Theory]
     [InlineData(Client, "None", "outage", Add)]
-    [InlineData(Client, "ResiliencePackage", "outage", "doesn't call it")]
+    [InlineData(Client, "ResiliencePackage", "outage", "can't tell whether it's active")]
     [InlineData(Client, "Resilience", "outage", null)]
     [InlineData(Client, "None", "no-fault", null)]
     [InlineData("ioredis", "None", "outage", null)]
@@ -38,7 +38,7 @@ public sealed class ResilienceAdviceTests
 
     [Theory]
     [InlineData("GET", "the output cache", "None", "output caching", Call)]
-    [InlineData("HMGET", "v2:games", "FusionCache", "FusionCache", "DistributedCacheHardTimeout")]
+    [InlineData("HMGET", "v*:games", "FusionCache", "FusionCache", "DistributedCacheHardTimeout")]
     [InlineData("PUBLISH", "Chat.Hub:user:*", "SignalR", "SignalR", "without its backplane")]
     [InlineData("PUBLISH", "news:user:*", "None", "direct commands", "RunAsSentinel")]
     [InlineData("ZRANGE", "scores", "FusionCache", "direct commands", "Redis is the app's store")]
@@ -48,7 +48,7 @@ public sealed class ResilienceAdviceTests
         var app = App(Enum.Parse<AppFeatures>(features)) with
         {
             Commands = [new("GET /", "api", new(SignalKind.Read, command, pattern))],
-            Keys = [new("*", "*", RedisLibrary.Session), new("v2:games", "v2:games", RedisLibrary.DistributedCache)],
+            Keys = [new("*", "*", RedisLibrary.Session), new("v*:games", "v2:games", RedisLibrary.DistributedCache)],
         };
 
         var report = new SimulatedDrill(null, app).Trial(SlowDuringFault).Report;
@@ -71,6 +71,13 @@ public sealed class ResilienceAdviceTests
     [InlineData(null, "+refreshtoken:*")]
     [InlineData(null, "+user:*:profile")]
     [InlineData(null, "+*")]
+    [InlineData(null, "+*:*", "gone:*")]
+    [InlineData(null, "+shop:*:*", "shop:gone:*")]
+    [InlineData(null, "+shop:*:product:*")]
+    [InlineData(null, "+shop:users:*:profile")]
+    [InlineData(null, "+OrderLock:*")]
+    [InlineData("discount:", "+discount:*")]
+    [InlineData("products:page:", "+products:page:*:size:*")]
     public void A_prefix_needs_a_fill_and_must_cover_nothing_else(string? expected, params string[] keys)
     {
         KeyUse[] uses = [.. keys.Select(key =>
@@ -87,6 +94,33 @@ public sealed class ResilienceAdviceTests
             expected is null ? null : $"builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(\"{expected}\"));", fix.Code);
     }
 
+    [Theory]
+    [InlineData("GET /products/shirt", "product:")]
+    [InlineData("GET /products/{name}", "product:")]
+    [InlineData("GET /pages/{name}", "product:shirt")]
+    public void A_word_from_the_route_is_not_part_of_the_prefix(string request, string expected)
+    {
+        var key = new KeyUse("product:shirt", "product:shirt", RedisLibrary.DistributedCache, IsFilled: true);
+        var read = new Dependency(new(request, "api", new(SignalKind.Read, "HMGET", key.Pattern)), key.Library, key);
+
+        Assert.Equal(expected, new CachePrefixes([key], [read]).Find(key));
+    }
+
+    [Fact]
+    public void FusionCache_gets_no_global_timeout_if_a_key_is_missed_but_never_filled()
+    {
+        var app = App(AppFeatures.FusionCache) with
+        {
+            Commands = [new("GET /", "api", new(SignalKind.Read, "HMGET", "v*:gone:*"))],
+            Keys = [new("v*:gone:*", "v2:gone:*", RedisLibrary.DistributedCache) { IsMissed = true }],
+        };
+
+        var fix = Assert.Single(new SimulatedDrill(null, app).Trial(SlowDuringFault).Report.Advice.Fixes);
+
+        Assert.Null(fix.Code);
+        Message.Names(fix.Text, "DistributedCacheHardTimeout", "v2:gone:*");
+    }
+
     [Fact]
     public void A_request_that_removes_a_tag_of_cached_entries_needs_deferred_invalidations()
     {
@@ -101,7 +135,7 @@ public sealed class ResilienceAdviceTests
             new(new("POST /", "api", new(SignalKind.Write, "HMSET", tag)), RedisLibrary.HybridCache, app.Keys[1]),
         ];
 
-        var fix = new AppFixBuilder(app, waits).Build(waits, isUnhealthy: false, isSlowToReconnect: false)!;
+        var fix = new AppFixBuilder(app, new(app.Keys, waits)).Build(waits, isUnhealthy: false, isSlowToReconnect: false)!;
 
         Message.Names(fix.Code!, "Add(\"item:\")", "Add(\"Products\")", "DeferInvalidations = true");
         Assert.Empty(fix.Limits);

@@ -3,6 +3,7 @@
 //   hybrid     uses HybridCache instead of IDistributedCache
 //   session    adds /cart, which uses session state
 //   fixed      applies the fix that a drill suggests
+using System.Security.Cryptography;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 
@@ -29,7 +30,7 @@ app.MapGet("/me", async () =>
 app.MapPost("/logout", () => SetAsync("shop:a:2", """{ "reason": "Signed out" }"""));
 
 // One-time codes: one that's created on first use, and one that's replaced each time.
-app.MapGet("/pin", () => GetOrCreateAsync("shop:b:1", $"{Random.Shared.Next(100_000, 999_999)}"));
+app.MapGet("/pin", () => GetOrCreateAsync("shop:b:1", RandomNumberGenerator.GetString("KQXZ2379", 6)));
 app.MapGet("/link", async () =>
 {
     var old = await GetOrCreateAsync("shop:c:1", """{ "link": "None" }""");
