@@ -75,22 +75,7 @@ internal static class OptionNames
         var (typed, expected) = (GetLetters(name), GetLetters(option));
         var limit = option.StartsWith("max-", StringComparison.Ordinal) ? expected["max".Length..].TrimEnd('s') : null;
         string[] synonyms = [$"max{limit}", $"maximum{limit}", $"{limit}budget"];
-        return GetEditDistance(typed, expected) <= expected.Length / LettersPerError
+        return EditDistance.Get(typed, expected) <= expected.Length / LettersPerError
             || (limit is not null && (typed.TrimEnd('s') == limit || synonyms.Any(one => typed.StartsWith(one, StringComparison.Ordinal))));
-    }
-
-    private static int GetEditDistance(string from, string to)
-    {
-        int[] row = [.. Enumerable.Range(0, to.Length + 1)];
-        foreach (var letter in from)
-        {
-            var diagonal = row[0]++;
-            for (var i = 1; i < row.Length; i++)
-            {
-                (diagonal, row[i]) = (row[i], Math.Min(diagonal + (letter == to[i - 1] ? 0 : 1), Math.Min(row[i], row[i - 1]) + 1));
-            }
-        }
-
-        return row[^1];
     }
 }

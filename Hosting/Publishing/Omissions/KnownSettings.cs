@@ -15,7 +15,7 @@ internal static class KnownSettings
     {
         foreach (var name in settings.Configuration.Select(line => line.Key.Trim().Split(' ')[0]).Where(name => !IsKnown(name)))
         {
-            var closest = Names.MinBy(known => GetDistance(known, name.ToLowerInvariant()));
+            var closest = Names.MinBy(known => EditDistance.Get(known, name.ToLowerInvariant()));
             log.Warn(
                 topology,
                 $"'{name}' isn't a known redis.conf setting, and a node may fail to start with it. The closest setting is '{closest}'.");
@@ -26,24 +26,6 @@ internal static class KnownSettings
     private static bool IsKnown(string name) => Names.Contains(name)
         || (name.Contains('.', StringComparison.Ordinal) && !name.StartsWith("raft.", StringComparison.OrdinalIgnoreCase))
         || Array.Exists(ModulePrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>Returns the Levenshtein distance between two names.</summary>
-    private static int GetDistance(string first, string second)
-    {
-        var row = Enumerable.Range(0, second.Length + 1).ToArray();
-        foreach (var character in first)
-        {
-            var diagonal = row[0]++;
-            for (var index = 1; index < row.Length; index++)
-            {
-                var substitution = diagonal + (character == second[index - 1] ? 0 : 1);
-                diagonal = row[index];
-                row[index] = Math.Min(substitution, Math.Min(row[index], row[index - 1]) + 1);
-            }
-        }
-
-        return row[^1];
-    }
 
     private static HashSet<string> ReadNames()
     {
