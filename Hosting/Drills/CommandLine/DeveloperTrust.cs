@@ -2,15 +2,13 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Http;
+using RedisTopologies.Hosting.Planning.Encryption;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 
 /// <summary>Lets health checks and projects accept the user's own developer certificate, which a CI machine doesn't trust.</summary>
 internal static class DeveloperTrust
 {
-    /// <summary>The extension that identifies an ASP.NET Core developer certificate.</summary>
-    private const string DeveloperOid = "1.3.6.1.4.1.311.84.1.1";
-
     public static void Add(IDistributedApplicationBuilder builder)
     {
         AddToHealthChecks(builder);
@@ -33,7 +31,7 @@ internal static class DeveloperTrust
     private static void AddToProjects(IDistributedApplicationBuilder builder)
     {
         var authorities = new CertificateAuthorityCollection("drill-developer-certificates");
-        authorities.Certificates.AddRange(FindCertificates());
+        authorities.Certificates.AddRange(DeveloperCertificate.ListAll());
         foreach (var project in builder.Resources.OfType<ProjectResource>())
         {
             builder.CreateResourceBuilder(project).WithCertificateAuthorityCollection(builder.CreateResourceBuilder(authorities));
@@ -57,11 +55,5 @@ internal static class DeveloperTrust
 
     private static bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors
-            && FindCertificates().Any(own => own.RawDataMemory.Span.SequenceEqual(certificate?.GetRawCertData())));
-
-    private static X509Certificate2[] FindCertificates()
-    {
-        using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
-        return [.. store.Certificates.Where(one => one.Extensions[DeveloperOid] is not null)];
-    }
+            && DeveloperCertificate.ListAll().Any(own => own.RawDataMemory.Span.SequenceEqual(certificate?.GetRawCertData())));
 }

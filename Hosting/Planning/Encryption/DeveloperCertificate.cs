@@ -36,6 +36,13 @@ internal static class DeveloperCertificate
         };
     }
 
+    /// <summary>Returns the developer certificates in the user's store, including those that aren't trusted.</summary>
+    public static X509Certificate2[] ListAll()
+    {
+        using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
+        return [.. store.Certificates.Where(certificate => certificate.Extensions[ExtensionOid] is not null)];
+    }
+
     /// <summary>Returns a certificate with the key that Aspire has cached for it, or null if the cache has no matching key.</summary>
     /// <remarks>On macOS, exporting the key from the certificate store asks for the keychain password.</remarks>
     internal static KeyPair? ReadCached(X509Certificate2 certificate, string homeDirectory)
@@ -59,10 +66,8 @@ internal static class DeveloperCertificate
     {
         try
         {
-            using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadOnly);
-            var newest = store.Certificates
-                .Where(certificate =>
-                    certificate.Extensions[ExtensionOid] is not null && certificate.HasPrivateKey && IsTrusted(certificate))
+            var newest = ListAll()
+                .Where(certificate => certificate.HasPrivateKey && IsTrusted(certificate))
                 .MaxBy(certificate => (certificate.Extensions[ExtensionOid]!.RawData.FirstOrDefault(), certificate.NotAfter));
             if (newest is not null && ReadCached(newest, Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)) is { } cached)
             {
