@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Connections;
+using RedisLib.Resp;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Model.Configuration;
@@ -61,17 +62,23 @@ internal sealed partial class TopologyController
         };
 
     /// <summary>Sends a command to one node over a temporary connection.</summary>
+    /// <exception cref="RedisException">The command failed.</exception>
+    public async Task<RespValue> ExecuteAsync(string node, RedisCommand command, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var connection = new NodeConnection(await GetConnectionOptionsAsync(node, timeout, cancellationToken).ConfigureAwait(false));
+        await using (connection.ConfigureAwait(false))
+        {
+            await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
+            return await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Sends a command to one node over a temporary connection. A failure is returned instead of being thrown.</summary>
     public async Task<NodeReply> QueryAsync(string node, RedisCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
-            var options = await GetConnectionOptionsAsync(node, timeout, cancellationToken).ConfigureAwait(false);
-            var connection = new NodeConnection(options);
-            await using (connection.ConfigureAwait(false))
-            {
-                await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
-                return new NodeReply(node, await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false), "");
-            }
+            return new NodeReply(node, await ExecuteAsync(node, command, timeout, cancellationToken).ConfigureAwait(false), "");
         }
         catch (RedisException exception)
         {

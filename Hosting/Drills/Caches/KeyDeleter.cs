@@ -43,17 +43,11 @@ internal sealed class KeyDeleter(IReadOnlyList<string> patterns, DrillServers se
             keys.Add(key);
         }
 
-        try
+        // If a scenario has made the server fail, the keys are deleted after their next use.
+        foreach (var database in keys.GroupBy(one => one.Database, one => one.Key))
         {
-            foreach (var database in keys.GroupBy(one => one.Database, one => one.Key))
-            {
-                var command = RedisCommand.Create("EVAL", [Script, database.Count(), .. database, database.Key]);
-                await servers.ExecuteAsync(servers.Primaries[0], command, cancellationToken).ConfigureAwait(false);
-            }
-        }
-        catch (RedisException)
-        {
-            // A scenario has made the server fail. The keys are deleted after their next use.
+            var command = RedisCommand.Create("EVAL", [Script, database.Count(), .. database, database.Key]);
+            await servers.TryExecuteAsync(servers.Primaries[0], command, cancellationToken).ConfigureAwait(false);
         }
     }
 }

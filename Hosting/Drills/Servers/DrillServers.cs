@@ -1,6 +1,5 @@
 using System.Globalization;
 using RedisLib;
-using RedisLib.Connections;
 using RedisLib.Resp;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
@@ -136,30 +135,17 @@ internal sealed class DrillServers(RunningTopology topology)
 
     /// <summary>Sends a command to a server over a new connection that doesn't pass through the relay.</summary>
     /// <exception cref="RedisException">The command failed.</exception>
-    public async Task<RespValue> ExecuteAsync(string server, RedisCommand command, CancellationToken cancellationToken)
-    {
-        var connection = new NodeConnection(
-            await Controller.GetConnectionOptionsAsync(server, CommandTimeout, cancellationToken).ConfigureAwait(false));
-        await using (connection.ConfigureAwait(false))
-        {
-            await connection.WaitUntilConnectedAsync(cancellationToken).ConfigureAwait(false);
-            return await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task<RespValue> ExecuteAsync(string server, RedisCommand command, CancellationToken cancellationToken) =>
+        Controller.ExecuteAsync(server, command, CommandTimeout, cancellationToken);
+
+    /// <summary>Sends a command as <see cref="ExecuteAsync"/> does, but returns null if it fails.</summary>
+    public async Task<RespValue?> TryExecuteAsync(string server, RedisCommand command, CancellationToken cancellationToken) =>
+        (await Controller.QueryAsync(server, command, CommandTimeout, cancellationToken).ConfigureAwait(false)).Reply;
 
     /// <summary>Makes a persistent server send its data at once. Adding the setting to its file would restart the server.</summary>
-    private async Task SkipSyncDelayAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            var command = RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0");
-            await ExecuteAsync(Plan.DataNodes[0].Name, command, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RedisException)
-        {
-            // Each copy then takes five seconds longer.
-        }
-    }
+    /// <remarks>If the server rejects the command, each copy takes five seconds longer.</remarks>
+    private Task<RespValue?> SkipSyncDelayAsync(CancellationToken cancellationToken) =>
+        TryExecuteAsync(Plan.DataNodes[0].Name, RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0"), cancellationToken);
 
     private bool HasExited(string server) => NodeStates.HasExited(topology.Services.GetState(server)?.State?.Text);
 
@@ -173,16 +159,11 @@ internal sealed class DrillServers(RunningTopology topology)
             time.GetElapsedTime(start) < (HasExited(server) ? StaleStateTime : SyncTimeout);
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false))
         {
-            try
+            // The command fails while the server is still starting.
+            var reply = await TryExecuteAsync(server, RedisCommand.Create("INFO"), cancellationToken).ConfigureAwait(false);
+            if (reply is { } info && condition(ReplyFields.ParseInfo(info)))
             {
-                if (condition(await GetInfoAsync(server, cancellationToken).ConfigureAwait(false)))
-                {
-                    return;
-                }
-            }
-            catch (RedisException)
-            {
-                // The server is still starting.
+                return;
             }
         }
 
