@@ -63,10 +63,9 @@ internal static class AppProfiler
     };
 
     /// <summary>Returns the nearest installed client, or none if there are several, because the app could use any of them.</summary>
-    private static ClientLibrary[] FindNodeClient(string? directory)
+    private static ClientLibrary[] FindNodeClient(string? workingDirectory)
     {
-        directory = directory is null ? null : Path.TrimEndingDirectorySeparator(directory);
-        for (var i = 0; i < MaxDirectories && !string.IsNullOrEmpty(directory); i++, directory = Path.GetDirectoryName(directory))
+        foreach (var directory in AppFiles.GetAncestors(Path.TrimEndingDirectorySeparator(workingDirectory ?? "")).Take(MaxDirectories))
         {
             var installed = NodeClients
                 .Select(one => new ClientLibrary(one.Client, ReadVersion(Path.Join(directory, "node_modules", one.Package))))
@@ -85,18 +84,11 @@ internal static class AppProfiler
     {
         try
         {
-            // A pipe or a device has a length of zero, and reading it could block.
-            var link = new FileInfo(Path.Join(package, "package.json"));
-            var file = link.LinkTarget is null ? link : link.ResolveLinkTarget(returnFinalTarget: true);
-            if (file is not FileInfo { Exists: true, Length: > 0 and <= MaxManifestBytes })
-            {
-                return null;
-            }
-
-            var manifest = JsonSerializer.Deserialize<Manifest>(File.ReadAllText(file.FullName), JsonSerializerOptions.Web);
+            var json = AppFiles.TryRead(Path.Join(package, "package.json"), MaxManifestBytes);
+            var manifest = json is null ? null : JsonSerializer.Deserialize<Manifest>(json, JsonSerializerOptions.Web);
             return Version.TryParse(manifest?.Version?.Split('-', '+')[0], out var version) ? version.ToString() : null;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or JsonException)
+        catch (JsonException)
         {
             return null;
         }

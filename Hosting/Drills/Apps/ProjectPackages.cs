@@ -27,23 +27,13 @@ internal static class ProjectPackages
     {
         var directory = Path.GetDirectoryName(project);
         yield return Path.Join(directory, "obj", AssetsFile);
-        for (; !string.IsNullOrEmpty(directory); directory = Path.GetDirectoryName(directory))
+        foreach (var parent in AppFiles.GetAncestors(directory))
         {
-            yield return Path.Join(directory, "artifacts", "obj", Path.GetFileNameWithoutExtension(project), AssetsFile);
+            yield return Path.Join(parent, "artifacts", "obj", Path.GetFileNameWithoutExtension(project), AssetsFile);
         }
 
         yield return project;
     }
 
-    private static string? Read(string path)
-    {
-        try
-        {
-            return new FileInfo(path) is { Exists: true, Length: > 0 and <= MaxFileBytes } ? File.ReadAllText(path) : null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null;
-        }
-    }
+    private static string? Read(string path) => AppFiles.TryRead(path, MaxFileBytes);
 }

@@ -68,9 +68,6 @@ internal sealed class DrillSetup
                 : $"'{name}' isn't a Redis resource with fault injection. Call WithFaultInjection() on it, or specify one of: {names}.");
     }
 
-    private static IEnumerable<string> GetAncestors(string? directory) =>
-        directory is null ? [] : GetAncestors(Path.GetDirectoryName(directory)).Prepend(directory);
-
     private static void EnsureWritable(string directory)
     {
         try
@@ -119,10 +116,8 @@ internal sealed class DrillSetup
         }
 
         var projects = (source.Resource is null ? Resources.Where(ResourceStates.IsAutomaticApp) : [FindResource(source.Resource)])
-            .Select(one => one is ProjectResource project
-                ? Path.GetDirectoryName(project.GetProjectMetadata().ProjectPath)
-                : (one as ExecutableResource)?.WorkingDirectory);
-        string[] paths = [.. projects.OfType<string>().Prepend(_userDirectory).Concat(GetAncestors(_appHostDirectory))
+            .Select(AppFiles.GetDirectory);
+        string[] paths = [.. projects.OfType<string>().Prepend(_userDirectory).Concat(AppFiles.GetAncestors(_appHostDirectory))
             .Select(directory => Path.GetFullPath(Path.Combine(directory, file)))];
         var found = Array.Find(paths, File.Exists) ?? throw new DistributedApplicationException($"{paths[0]} doesn't exist.");
         return source with { File = found };

@@ -41,13 +41,6 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
     private static IEnumerable<EndpointReference> GetEndpoints(IResource resource) => (resource as IResourceWithEndpoints)?.GetEndpoints()
         .Where(endpoint => endpoint is { IsAllocated: true, Scheme: "http" or "https" }) ?? [];
 
-    private static string? GetDirectory(IResource resource) => resource switch
-    {
-        ProjectResource project => Path.GetDirectoryName(project.GetProjectMetadata().ProjectPath),
-        ExecutableResource executable => executable.WorkingDirectory,
-        _ => null,
-    };
-
     private static HttpFile ReadFile(string path, string? environment, Action<string> warn)
     {
         try
@@ -134,7 +127,7 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
     private string DescribeUnknown(string name) => $"'{name}' isn't a running resource with an HTTP endpoint. {ServerNames}";
 
     private IResource Infer(string subject, string? path) =>
-        Array.FindAll(_servers, one => path is not null && GetDirectory(one) == Path.GetDirectoryName(path)) is [var owner] ? owner
+        Array.FindAll(_servers, one => path is not null && AppFiles.GetDirectory(one) == Path.GetDirectoryName(path)) is [var owner] ? owner
         : _servers.Intersect(apps).ToArray() is [var only] ? only
         : throw new DistributedApplicationException(
             $"Name the resource that receives {subject}, as in 'api:/products'. It needs an HTTP endpoint. {ServerNames}.");
@@ -143,7 +136,7 @@ internal sealed class RequestPlan(IReadOnlyList<IResource> running, IReadOnlyLis
     private string FindFile(string file, IResource[] resources)
     {
         string[] directories =
-            [.. resources.Select(GetDirectory).Append(appHostDirectory).Append(Path.GetDirectoryName(appHostDirectory)).OfType<string>()];
+            [.. resources.Select(AppFiles.GetDirectory).OfType<string>(), .. AppFiles.GetAncestors(appHostDirectory).Take(2)];
         return directories.Select(directory => Path.GetFullPath(file, directory)).FirstOrDefault(File.Exists)
             ?? throw new DistributedApplicationException(Path.IsPathRooted(file)
                 ? $"{file} doesn't exist."

@@ -4,16 +4,7 @@ namespace RedisTopologies.Hosting.Drills.Requests.HttpFiles;
 internal sealed class HttpDirectory(string directory)
 {
     /// <summary>Gets the directory and its parents, nearest first.</summary>
-    public IEnumerable<string> Ancestors
-    {
-        get
-        {
-            for (var current = directory; current is not null; current = Path.GetDirectoryName(current))
-            {
-                yield return current;
-            }
-        }
-    }
+    public IEnumerable<string> Ancestors => AppFiles.GetAncestors(directory);
 
     /// <summary>Reads a file of limited size.</summary>
     /// <exception cref="UnusableRequestException">The file is too large or can't be read.</exception>
