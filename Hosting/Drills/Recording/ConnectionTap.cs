@@ -56,9 +56,30 @@ internal sealed class ConnectionTap
     /// <summary>Gets the current subscriptions. The caller must hold the traffic's lock.</summary>
     public IEnumerable<Signal> Subscriptions => _subscriptions.Values.OfType<Activity>().Select(activity => activity.Signal);
 
-    public void ReadRequests(ReadOnlySpan<byte> chunk) => Read(_requests, chunk);
+    public void Read(ReadOnlySpan<byte> chunk, bool isRequest)
+    {
+        lock (_traffic.Gate)
+        {
+            _traffic.Totals += new TrafficTotals(Bytes: chunk.Length);
+            try
+            {
+                if (!_isUnreadable)
+                {
+                    (isRequest ? _requests : _replies).Read(chunk);
+                }
+            }
+            catch (RespProtocolException)
+            {
+                _isUnreadable = true;
+            }
 
-    public void ReadReplies(ReadOnlySpan<byte> chunk) => Read(_replies, chunk);
+            if (_isUnreadable || _pending.Count > MaxPending)
+            {
+                _traffic.HasUnreadableTraffic = _isUnreadable = true;
+                _pending.Clear();
+            }
+        }
+    }
 
     /// <summary>Counts the subscriptions, and a command that is waiting for data. The caller must hold the traffic's lock.</summary>
     public void CountWaiting()
@@ -82,31 +103,6 @@ internal sealed class ConnectionTap
     }
 
     private static bool IsSubscriptionCommand(string name) => name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
-
-    private void Read(RespPrefixes values, ReadOnlySpan<byte> chunk)
-    {
-        lock (_traffic.Gate)
-        {
-            _traffic.Totals += new TrafficTotals(Bytes: chunk.Length);
-            try
-            {
-                if (!_isUnreadable)
-                {
-                    values.Read(chunk);
-                }
-            }
-            catch (RespProtocolException)
-            {
-                _isUnreadable = true;
-            }
-
-            if (_isUnreadable || _pending.Count > MaxPending)
-            {
-                _traffic.HasUnreadableTraffic = _isUnreadable = true;
-                _pending.Clear();
-            }
-        }
-    }
 
     private void OnRequest(ReadOnlySpan<byte> request)
     {

@@ -32,7 +32,7 @@ internal sealed class DrillClient
             Interlocked.Add(ref _sentBytes, isRequest ? chunk.Length : 0);
             if (_backlog is null)
             {
-                Read(chunk, isRequest);
+                Tap?.Read(chunk, isRequest);
             }
             else if ((_backlogBytes += chunk.Length) <= MaxBacklogBytes)
             {
@@ -55,23 +55,11 @@ internal sealed class DrillClient
             else if (owner is not null)
             {
                 Tap = new ConnectionTap(owner, shapes);
-                _backlog!.ForEach(chunk => Read(chunk.Bytes, chunk.IsRequest));
+                _backlog!.ForEach(chunk => Tap.Read(chunk.Bytes, chunk.IsRequest));
                 Owner = owner.Traffic;
             }
 
             _backlog = null;
-        }
-    }
-
-    private void Read(ReadOnlySpan<byte> chunk, bool isRequest)
-    {
-        if (isRequest)
-        {
-            Tap?.ReadRequests(chunk);
-        }
-        else
-        {
-            Tap?.ReadReplies(chunk);
         }
     }
 }

@@ -153,7 +153,7 @@ public sealed class ConnectionTapTests
     [InlineData("*3\r\n$6\r\nCLIENT\r\n$5\r\nREPLY\r\n$3\r\nOFF\r\n")]
     public void A_connection_that_cannot_be_followed_is_reported_and_ignored(string request)
     {
-        _tap.ReadRequests(Encoding.ASCII.GetBytes(request));
+        _tap.Read(Encoding.ASCII.GetBytes(request), isRequest: true);
         Send("GET a");
         Reply("+OK", "+OK");
 
@@ -188,10 +188,12 @@ public sealed class ConnectionTapTests
         return _traffic.AddTo(new(0), _signals);
     }
 
-    private void Send(params string[] requests) => Feed(_tap.ReadRequests, requests.Select(request => request.Split(' '))
-        .Select(words => $"*{words.Length}|{string.Join('|', words.Select(word => $"${word.Length}|{word}"))}"));
+    private void Send(params string[] requests) => Feed(
+        chunk => _tap.Read(chunk, isRequest: true),
+        requests.Select(request => request.Split(' '))
+            .Select(words => $"*{words.Length}|{string.Join('|', words.Select(word => $"${word.Length}|{word}"))}"));
 
-    private void Reply(params string[] replies) => Feed(_tap.ReadReplies, replies);
+    private void Reply(params string[] replies) => Feed(chunk => _tap.Read(chunk, isRequest: false), replies);
 
     /// <summary>Passes on values in which each <c>|</c> is a line break.</summary>
     private void Feed(Action<ReadOnlySpan<byte>> read, IEnumerable<string> values)
