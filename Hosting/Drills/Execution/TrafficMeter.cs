@@ -90,9 +90,13 @@ internal sealed class TrafficMeter(DrillSession session)
         return rounds.Count == 0 ? null : new(rounds[0].Label, Get(one => one.Calls), Get(one => one.RoundTrips), Get(one => one.Bytes));
     }
 
-    private static Usage Take(IReadOnlyList<DrilledApp> apps) => new(
-        apps.Aggregate(default(TrafficTotals), (sum, app) => sum + app.Traffic.TakeTotals()),
-        apps.SelectMany(app => app.Traffic.TakeCommands(), (app, one) => ((app.Name, one.Signal), one.Count)).ToDictionary());
+    private static Usage Take(IReadOnlyList<DrilledApp> apps)
+    {
+        var taken = apps.Select(app => (app.Name, Usage: app.Traffic.TakeUsage())).ToList();
+        return new(
+            taken.Aggregate(default(TrafficTotals), (sum, app) => sum + app.Usage.Totals),
+            taken.SelectMany(app => app.Usage.Commands, (app, one) => ((app.Name, one.Signal), one.Count)).ToDictionary());
+    }
 
     /// <summary>Holds the Redis traffic in some period.</summary>
     public sealed record Usage(TrafficTotals Totals, IReadOnlyDictionary<(string App, Signal Signal), long> Commands);

@@ -50,7 +50,7 @@ internal sealed partial class AppTraffic
     public IEnumerable<ConsumedQueue> Queues => _queues.OrderByDescending(queue => queue.Uses)
         .DistinctBy(queue => (queue.Database, Convert.ToHexString(queue.Key), Convert.ToHexString(queue.Group)));
 
-    /// <summary>Gets or sets the traffic since the last call to <see cref="TakeTotals"/>.</summary>
+    /// <summary>Gets or sets the traffic since the last call to <see cref="TakeUsage"/>.</summary>
     public TrafficTotals Totals { get; set; }
 
     /// <summary>Gets or sets a value indicating whether a connection had traffic that couldn't be parsed.</summary>
@@ -126,26 +126,17 @@ internal sealed partial class AppTraffic
     /// <summary>Forgets the queues of an app that has stopped, because their names can change with each start.</summary>
     public void ForgetQueues() => _queues = [];
 
-    /// <summary>Returns and resets the <see cref="Totals"/>. The caller needn't hold the lock.</summary>
-    public TrafficTotals TakeTotals()
-    {
-        lock (Gate)
-        {
-            (var totals, Totals) = (Totals, default);
-            return totals;
-        }
-    }
-
-    /// <summary>Returns the successful commands since the previous call. The caller needn't hold the lock.</summary>
-    public List<(Signal Signal, long Count)> TakeCommands()
+    /// <summary>Returns the totals and the successful commands since the previous call. The caller needn't hold the lock.</summary>
+    public (TrafficTotals Totals, List<(Signal Signal, long Count)> Commands) TakeUsage()
     {
         lock (Gate)
         {
             var used = _activities.Values
                 .Where(one => one is { Unmetered: > 0, Signal: { Kind: SignalKind.Read or SignalKind.Write, Pattern: not null } }).ToList();
-            var commands = used.ConvertAll(activity => (activity.Signal, activity.Unmetered));
+            var usage = (Totals, used.ConvertAll(activity => (activity.Signal, activity.Unmetered)));
+            Totals = default;
             used.ForEach(activity => activity.Unmetered = 0);
-            return commands;
+            return usage;
         }
     }
 
@@ -205,6 +196,6 @@ internal sealed class Activity(int index, Signal signal, Activity? forAllKeys)
 
     public string Description { get; } = signal.ToString();
 
-    /// <summary>Gets or sets the count since the last call to <see cref="AppTraffic.TakeCommands"/>.</summary>
+    /// <summary>Gets or sets the count since the last call to <see cref="AppTraffic.TakeUsage"/>.</summary>
     public long Unmetered { get; set; }
 }

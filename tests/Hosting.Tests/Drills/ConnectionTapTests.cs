@@ -73,7 +73,7 @@ public sealed class ConnectionTapTests
         Reply("$1|x");
 
         Assert.Equal(["GET on a in database 3", "GET on b in database 3", "PUBLISH on news"], Describe(Take()));
-        Assert.Equal(new TrafficTotals(Calls: 5, RoundTrips: 2, Bytes: 175), _traffic.TakeTotals());
+        Assert.Equal(new TrafficTotals(Calls: 5, RoundTrips: 2, Bytes: 175), _traffic.TakeUsage().Totals);
     }
 
     [Fact]
