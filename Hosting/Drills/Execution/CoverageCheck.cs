@@ -45,13 +45,12 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
         session.AddTraffic([.. survey.Added]);
         foreach (var app in session.Apps)
         {
+            var measured = survey.Measurements.FindAll(reach => reach.App == app.Name);
             app.Timeline.Costs.Clear();
-            app.Timeline.Costs.AddRange(
-                survey.Measurements.Where(one => one.Reach.App == app.Name).Select(one => one.Cost).OfType<DrillRequestCost>());
+            app.Timeline.Costs.AddRange(measured.Select(reach => reach.Cost).OfType<DrillRequestCost>());
             app.Timeline.Commands =
             [
-                .. from reach in survey.Measurements.Select(one => one.Reach)
-                   where reach.App == app.Name
+                .. from reach in measured
                    from command in reach.Signals
                    select new RequestCommand(reach.Label, command.App, command.Signal),
             ];
@@ -83,7 +82,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             .. crawlers.SelectMany(crawler => crawler.Suggestions),
             .. survey.Omitted.Select(visit => new Suggestion(visit.Site, "This request may reach Redis too.", visit.Saved)),
         ];
-        var requests = survey.Measurements.Select(one => one.Reach).Concat(crawlers.SelectMany(GetUnreachable));
+        var requests = survey.Measurements.Concat(crawlers.SelectMany(GetUnreachable));
         var tried = crawlers.Select(one => $"{Units.Count(one.Visits.Count, "URL")} of {one.Site.Name}");
         return new()
         {

@@ -26,7 +26,7 @@ internal sealed class RequestSurvey(DrillSession session)
 
     private readonly TrafficMeter _meter = new(session);
 
-    public List<Measurement> Measurements { get; } = [];
+    public List<RequestReach> Measurements { get; } = [];
 
     /// <summary>Gets the requests to add to the drill.</summary>
     public List<(DrilledApp App, SingleRequest Traffic)> Added { get; } = [];
@@ -76,8 +76,8 @@ internal sealed class RequestSurvey(DrillSession session)
     /// <remarks>Listed requests are sent from the start, so their first calls have already filled any memory tier.</remarks>
     public void AddFirstCalls()
     {
-        var explained = Measurements.SelectMany(one => one.Reach.Signals).Union(_meter.Background).ToList();
-        foreach (var (index, (reach, cost)) in Measurements.Index().Where(one => one.Item.Reach.Kind == ReachKind.None).ToList())
+        var explained = Measurements.SelectMany(one => one.Signals).Union(_meter.Background).ToList();
+        foreach (var (index, reach) in Measurements.Index().Where(one => one.Item.Kind == ReachKind.None).ToList())
         {
             var app = session.Candidates.First(one => one.Name == reach.App);
             var first = app.Timeline.Requests.GetValueOrDefault(reach.Label)?.Find(result => result.IsSuccess);
@@ -89,7 +89,7 @@ internal sealed class RequestSurvey(DrillSession session)
                        && !explained.Exists(one => one.App == called.Name && (one.Signal == signal || one.Signal.Covers(signal)))
                    select (called.Name, signal),
             ];
-            Measurements[index] = new(reads.Length > 0 ? reach with { Kind = ReachKind.Once, Signals = reads } : reach, cost);
+            Measurements[index] = reads.Length > 0 ? reach with { Kind = ReachKind.Once, Signals = reads } : reach;
         }
     }
 
@@ -110,13 +110,13 @@ internal sealed class RequestSurvey(DrillSession session)
         {
             Measurements.AddRange(await _meter.MeasureAsync(app, loop, [], limit).ConfigureAwait(false));
             if (varies && loop.Traffic is SingleRequest { Request.Method: "GET" } single && !Targets.IsAction(single.Request.Target)
-                && Measurements[^1].Reach.Kind is ReachKind.None or ReachKind.Once or ReachKind.Reads)
+                && Measurements[^1].Kind is ReachKind.None or ReachKind.Once or ReachKind.Reads)
             {
                 cached.Add((app, single));
             }
         }
 
-        bool Writes(DrilledApp app) => Measurements.Exists(one => one.Reach.App == app.Name && one.Reach.Kind == ReachKind.Writes);
+        bool Writes(DrilledApp app) => Measurements.Exists(one => one.App == app.Name && one.Kind == ReachKind.Writes);
         foreach (var (app, single) in cached.FindAll(one => !Writes(one.App)).Take(MaxKept.Total))
         {
             // The user chose the request's values, so only a parameter is added.
@@ -182,14 +182,14 @@ internal sealed class RequestSurvey(DrillSession session)
 
             var traffic = new SingleRequest(visit.Request.Label, visit.Request, visit.Site.Origin, visit.Site.Visitor, Time);
             var measured = (await _meter.MeasureAsync(app, new(traffic), commands, limit).ConfigureAwait(false))[0];
-            if (measured.Reach is { Kind: ReachKind.Unmeasured or >= ReachKind.Once, Signals.Count: > 0 })
+            if (measured is { Kind: ReachKind.Unmeasured or >= ReachKind.Once, Signals.Count: > 0 })
             {
-                kept.Add((app, visit, traffic, measured.Reach.Kind));
+                kept.Add((app, visit, traffic, measured.Kind));
                 Added.Add((app, traffic));
                 Discovered.Add((visit.Site, visit.Saved));
             }
 
-            Measurements.AddRange(measured.Reach.Signals.Count > 0 ? [measured] : []);
+            Measurements.AddRange(measured.Signals.Count > 0 ? [measured] : []);
         }
 
         foreach (var (app, visit, traffic, _) in kept.Where(one => one.Kind != ReachKind.Writes))
@@ -210,8 +210,7 @@ internal sealed class RequestSurvey(DrillSession session)
         foreach (var (kind, request) in variants)
         {
             var variant = original.With($"{original.Labels[0]} ({kind})", request);
-            if (await _meter.MeasureAsync(app, new(variant), [], limit).ConfigureAwait(false)
-                is [{ Reach.Kind: ReachKind.Writes } measured])
+            if (await _meter.MeasureAsync(app, new(variant), [], limit).ConfigureAwait(false) is [{ Kind: ReachKind.Writes } measured])
             {
                 Measurements.Add(measured);
                 Added.Add((app, variant));

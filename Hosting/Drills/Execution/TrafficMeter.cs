@@ -44,7 +44,7 @@ internal sealed class TrafficMeter(DrillSession session)
     /// <param name="loop">The loop.</param>
     /// <param name="first">The commands that coincided with an earlier, first call.</param>
     /// <param name="limit">A token that ends the measurement without an exception.</param>
-    public async Task<Measurement[]> MeasureAsync(
+    public async Task<RequestReach[]> MeasureAsync(
         DrilledApp app, RequestLoop loop, IReadOnlyList<(string App, Signal Signal)> first, CancellationToken limit)
     {
         List<Round> rounds = [];
@@ -63,8 +63,8 @@ internal sealed class TrafficMeter(DrillSession session)
                    Background)
                let needsLogin = loop.Traffic is SingleRequest { NeedsLogin: true }
                    || reach.Status is "401" or "403" or RequestResult.NeedsLogin
-               select new Measurement(
-                   needsLogin ? reach with { Kind = ReachKind.NeedsLogin } : reach, GetCost(own.FindAll(round => round.Result.IsSuccess))),
+               let cost = GetCost(own.FindAll(round => round.Result.IsSuccess))
+               select reach with { Kind = needsLogin ? ReachKind.NeedsLogin : reach.Kind, Cost = cost },
         ];
 
         async Task<RequestResult> SendAsync(string label, Func<CancellationToken, Task<string>> send)
@@ -103,6 +103,3 @@ internal sealed class TrafficMeter(DrillSession session)
 
     private sealed record Round(string Label, RequestResult Result, Usage Busy, Usage Idle);
 }
-
-/// <summary>Describes what a request does with Redis. It has a cost only if it succeeded.</summary>
-internal sealed record Measurement(RequestReach Reach, DrillRequestCost? Cost);

@@ -24,6 +24,9 @@ internal sealed record RequestReach(string App, string Label, ReachKind Kind)
     /// <summary>Gets the status of a request that fails.</summary>
     public string? Status { get; init; }
 
+    /// <summary>Gets its typical Redis traffic, or null if it didn't succeed.</summary>
+    public DrillRequestCost? Cost { get; init; }
+
     /// <summary>Gets the commands that it causes, each with the name of the app that sends it.</summary>
     public IReadOnlyList<(string App, Signal Signal)> Signals { get; init; } = [];
 }
