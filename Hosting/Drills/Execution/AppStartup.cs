@@ -108,6 +108,6 @@ internal sealed class AppStartup(DrillSession session, Judge judge)
         var deadline = session.Clock.Now + timeout;
         return session.Apps.All(condition)
             ? Task.CompletedTask
-            : session.RecordUntilAsync(() => Now >= deadline || session.Apps.All(condition), cancellationToken);
+            : session.Recorder.RecordUntilAsync(() => Now >= deadline || session.Apps.All(condition), cancellationToken);
     }
 }

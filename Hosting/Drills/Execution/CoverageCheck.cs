@@ -27,7 +27,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             loops.ForEach(loop => loop.IsPaused = true);
             var deadline = session.Clock.Now + DrainTime;
             var results = session.Apps.SelectMany(app => app.Timeline.Requests.Values).SelectMany(all => all);
-            await session.RecordUntilAsync(
+            await session.Recorder.RecordUntilAsync(
                 () => session.Clock.Now > deadline || results.All(one => one.Status is not null), cancellationToken)
                 .ConfigureAwait(false);
             await session.Recorder

@@ -155,7 +155,7 @@ internal sealed class Drill
         // A request that a fault has left hanging counts as failed only when it times out.
         var recovered = _session.Recorder.Now - Timeline.SettleTime;
         var requests = Timeline.Apps.SelectMany(app => app.Requests.Values).SelectMany(results => results);
-        await _session.RecordUntilAsync(
+        await _session.Recorder.RecordUntilAsync(
             () => _needsRestart || !requests.Any(one => one.Status is null && one.Start < recovered),
             cancellationToken).ConfigureAwait(false);
     }

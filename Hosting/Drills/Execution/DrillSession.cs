@@ -45,7 +45,7 @@ internal sealed class DrillSession(
 
     public ClientRecorder Clients => _clients ?? throw new InvalidOperationException("The session hasn't started.");
 
-    public TimelineRecorder Recorder => field ??= new(apps, Clients, clock);
+    public TimelineRecorder Recorder => field ??= new(apps, Clients, Servers, clock);
 
     /// <summary>Starts the session, runs an action, and ends the session even if the action fails or is canceled.</summary>
     /// <param name="action">The action. It must start the apps, which are stopped so that their handshakes are recorded.</param>
@@ -119,15 +119,6 @@ internal sealed class DrillSession(
         }
     }
 
-    /// <summary>Takes samples until a condition is true, and throws if a server exits meanwhile.</summary>
-    public Task RecordUntilAsync(Func<bool> condition, CancellationToken cancellationToken) => Recorder.RecordUntilAsync(
-        () =>
-        {
-            Servers.ThrowIfStopped();
-            return condition();
-        },
-        cancellationToken);
-
     /// <summary>Records a phase without a fault.</summary>
     public async Task RecordAsync(DrillTimeline timeline, PhaseKind kind, double seconds, CancellationToken cancellationToken)
     {
@@ -140,7 +131,7 @@ internal sealed class DrillSession(
     public Task RecordForAsync(double seconds, CancellationToken cancellationToken)
     {
         var end = Recorder.Now + seconds - (AppSample.Interval / 2);
-        return RecordUntilAsync(() => Recorder.Now > end, cancellationToken);
+        return Recorder.RecordUntilAsync(() => Recorder.Now > end, cancellationToken);
     }
 
     private void Start(List<RequestLoop> loops)

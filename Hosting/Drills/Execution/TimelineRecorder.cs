@@ -1,11 +1,12 @@
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Recording;
+using RedisTopologies.Hosting.Drills.Servers;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Execution;
 
 /// <summary>Appends samples to the timeline while the drill waits. It has no thread of its own, so nothing needs a lock.</summary>
-internal sealed class TimelineRecorder(IReadOnlyList<DrilledApp> apps, ClientRecorder clients, DrillClock clock)
+internal sealed class TimelineRecorder(IReadOnlyList<DrilledApp> apps, ClientRecorder clients, DrillServers servers, DrillClock clock)
 {
     /// <summary>The maximum number of samples and counts in a timeline, which keeps it below about 50 MB.</summary>
     private const int MaxEntries = 3_000_000;
@@ -19,12 +20,14 @@ internal sealed class TimelineRecorder(IReadOnlyList<DrilledApp> apps, ClientRec
     public double Now { get; private set; }
 
     /// <summary>Takes samples until a condition is true. The condition is evaluated after each sample.</summary>
+    /// <exception cref="InvalidOperationException">A server has exited, or the timeline is full.</exception>
     public async Task RecordUntilAsync(Func<bool> condition, CancellationToken cancellationToken)
     {
         do
         {
             await WaitAsync(cancellationToken).ConfigureAwait(false);
             Sample();
+            servers.ThrowIfStopped();
             if (_entries > MaxEntries)
             {
                 throw new InvalidOperationException(

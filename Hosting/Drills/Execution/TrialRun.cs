@@ -100,7 +100,7 @@ internal sealed class TrialRun(DrillSession session, Judge judge, DrillOptions o
     private Task WatchAsync(Phase phase, CancellationToken cancellationToken)
     {
         var watches = judge.Timeline.Apps.Select(app => new RecoveryWatch(judge, options, app, phase)).ToList();
-        return session.RecordUntilAsync(
+        return session.Recorder.RecordUntilAsync(
             () =>
             {
                 watches.ForEach(watch => watch.Update(Now));
