@@ -66,8 +66,8 @@ internal sealed class DrillServers(RunningTopology topology)
         foreach (var server in Plan.DrillServers)
         {
             await WaitForInfoAsync(server.Name, "start", info => info["loading"] == "0", cancellationToken).ConfigureAwait(false);
-            var settings = _settings[server.Name] = new();
-            await settings.SaveAsync(command => ExecuteAsync(server.Name, command, cancellationToken)).ConfigureAwait(false);
+            _settings[server.Name] =
+                await RuntimeSettings.ReadAsync(command => ExecuteAsync(server.Name, command, cancellationToken)).ConfigureAwait(false);
         }
 
         await (Plan.IsPersistent ? SkipSyncDelayAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
