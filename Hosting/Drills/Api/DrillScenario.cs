@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Scenarios;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies;
 
@@ -79,7 +80,7 @@ public sealed class DrillScenario
 
     internal Scenario Definition { get; }
 
-    internal bool AffectsOnlyWrites => Definition.AffectsOnlyWrites;
+    internal bool AffectsOnlyWrites => Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites);
 
     /// <summary>Gets the sets and the single scenarios that a command can select, keyed by name.</summary>
     internal static IReadOnlyList<KeyValuePair<string, IReadOnlyList<DrillScenario>>> Selections { get; } =

@@ -183,18 +183,12 @@ internal readonly record struct TrafficTotals(long Calls = 0, long RoundTrips = 
 }
 
 /// <summary>Represents a signal that is being recorded.</summary>
-/// <param name="index">The index of the signal in the timeline.</param>
-/// <param name="signal">The signal.</param>
-/// <param name="forAllKeys">The activity of the same command on any key, or null if this is that activity.</param>
-internal sealed class Activity(int index, Signal signal, Activity? forAllKeys)
+/// <param name="Index">The index of the signal in the timeline.</param>
+/// <param name="Signal">The signal.</param>
+/// <param name="ForAllKeys">The activity of the same command on any key, or null if this is that activity.</param>
+internal sealed record Activity(int Index, Signal Signal, Activity? ForAllKeys)
 {
-    public int Index => index;
-
-    public Signal Signal => signal;
-
-    public Activity? ForAllKeys => forAllKeys;
-
-    public string Description { get; } = signal.ToString();
+    public string Description { get; } = Signal.ToString();
 
     /// <summary>Gets or sets the count since the last call to <see cref="AppTraffic.TakeUsage"/>.</summary>
     public long Unmetered { get; set; }

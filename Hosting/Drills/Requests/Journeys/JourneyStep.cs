@@ -11,17 +11,13 @@ internal sealed record Expectation(string Text, FileRequest? Writer)
 }
 
 /// <summary>Represents a request that a journey sends in every pass.</summary>
-internal sealed class JourneyStep(string label, FileRequest source, IReadOnlyList<SignIn> signIns, IReadOnlyList<Expectation> expectations)
+/// <param name="Label">The name of the step in reports.</param>
+/// <param name="Source">The request in the file.</param>
+/// <param name="SignIns">The sign-ins that the request needs. The last one provides its cookies.</param>
+/// <param name="Expectations">The texts that the response must contain.</param>
+internal sealed record JourneyStep(
+    string Label, FileRequest Source, IReadOnlyList<SignIn> SignIns, IReadOnlyList<Expectation> Expectations)
 {
-    public string Label => label;
-
-    public FileRequest Source => source;
-
-    /// <summary>Gets the sign-ins that the request needs. The last one provides its cookies.</summary>
-    public IReadOnlyList<SignIn> SignIns => signIns;
-
-    public IReadOnlyList<Expectation> Expectations => expectations;
-
     /// <summary>
     /// Gets a value indicating whether the step reads the previous pass's write. A lost invalidation shows only then, because the next
     /// write invalidates the same entry.
@@ -33,5 +29,5 @@ internal sealed class JourneyStep(string label, FileRequest source, IReadOnlyLis
 
     /// <summary>Gets the requests that must have succeeded in the same pass.</summary>
     public IEnumerable<FileRequest> Prerequisites =>
-        source.Dependencies.Concat(expectations.Select(one => one.Writer).OfType<FileRequest>());
+        Source.Dependencies.Concat(Expectations.Select(one => one.Writer).OfType<FileRequest>());
 }
