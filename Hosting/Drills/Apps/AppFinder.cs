@@ -122,7 +122,7 @@ internal static class AppFinder
         return RequestResult.Completed;
     }
 
-    private static bool IsApp(IResource resource) => resource is (ProjectResource or ExecutableResource or ContainerResource)
+    public static bool IsApp(IResource resource) => resource is (ProjectResource or ExecutableResource or ContainerResource)
         and not (IRedisNodeResource or RedisTopologyToolResource or RedisInsightResource or RedisCommanderResource);
 
     private static async Task<bool> IsRunningAsync(AppHostServices services, IResource resource, CancellationToken cancellationToken)

@@ -51,15 +51,16 @@ internal sealed partial class OneTimeJobs(RunningTopology topology, DrillOptions
         }
     }
 
+    /// <summary>Returns another resource's wait for a job to complete, or null if there is none.</summary>
+    public static WaitAnnotation? FindWait(IEnumerable<IResource> resources, IResource job) =>
+        resources.SelectMany(GetWaits).FirstOrDefault(wait => wait.Resource == job);
+
     private static IEnumerable<WaitAnnotation> GetWaits(IResource resource) =>
         resource.Annotations.OfType<WaitAnnotation>().Where(wait => wait.WaitType == WaitType.WaitForCompletion);
 
-    private WaitAnnotation? FindWait(IResource job) =>
-        Services.Model.Resources.SelectMany(GetWaits).FirstOrDefault(one => one.Resource == job);
-
     private bool IsListed(IResource resource) => options.Jobs.Contains(resource.Name, StringComparer.OrdinalIgnoreCase);
 
-    private bool IsDeclared(IResource resource) => IsListed(resource) || FindWait(resource) is not null;
+    private bool IsDeclared(IResource resource) => IsListed(resource) || FindWait(Services.Model.Resources, resource) is not null;
 
     private bool IsStarting(IResource resource) =>
         Services.GetState(resource.Name)?.State?.Text is var state
@@ -67,7 +68,7 @@ internal sealed partial class OneTimeJobs(RunningTopology topology, DrillOptions
 
     private bool HasFailed(IResource resource) =>
         Services.GetState(resource.Name) is { ExitCode: { } code } snapshot && NodeStates.HasExited(snapshot.State?.Text)
-        && code != (FindWait(resource)?.ExitCode ?? 0);
+        && code != (FindWait(Services.Model.Resources, resource)?.ExitCode ?? 0);
 
     private bool IsPending(IResource resource)
     {

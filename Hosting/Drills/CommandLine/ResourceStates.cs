@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Aspire.Hosting.Redis;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Drills.Apps;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 
@@ -19,9 +19,7 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
     private readonly ConcurrentDictionary<string, ResourceEvent> _instances = new(StringComparer.Ordinal);
 
     /// <summary>Determines whether a resource is one of the user's projects, executables, or containers that starts by itself.</summary>
-    public static bool IsAutomaticApp(IResource resource) => !IsManual(resource) && resource.Name != Dashboard
-        && resource is (ProjectResource or ExecutableResource or ContainerResource)
-            and not (IRedisNodeResource or RedisTopologyToolResource or RedisInsightResource or RedisCommanderResource);
+    public static bool IsAutomaticApp(IResource resource) => AppFinder.IsApp(resource) && !IsManual(resource) && resource.Name != Dashboard;
 
     public void Update(ResourceEvent change) => _instances[change.ResourceId] = change;
 
@@ -29,10 +27,6 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
 
     /// <summary>Returns the reason that a resource isn't ready, or null if all its replicas are healthy or have completed.</summary>
     public StartProblem? FindProblem(IResource resource) => FindProblem(resource, []);
-
-    /// <summary>Returns another resource's wait for a job to complete, or null if there is none.</summary>
-    public WaitAnnotation? FindCompletionWait(IResource job) => resources.SelectMany(one => one.Annotations.OfType<WaitAnnotation>())
-        .FirstOrDefault(wait => wait.WaitType == WaitType.WaitForCompletion && wait.Resource == job);
 
     private static bool IsManual(IResource resource) =>
         resource is not IRedisNodeResource && resource.HasAnnotationOfType<ExplicitStartupAnnotation>();
@@ -87,7 +81,7 @@ internal sealed class ResourceStates(IReadOnlyList<IResource> resources)
                 Create("needs a container runtime. Start Docker or Podman", isFinal: true),
             _ when state == KnownResourceStates.FailedToStart => Create("failed to start", isFinal: true),
             _ when NodeStates.HasExited(state) => snapshot.ExitCode is not { } code ? Create("has exited", isFinal: false)
-                : code == (FindCompletionWait(resource)?.ExitCode ?? 0) ? null
+                : code == (OneTimeJobs.FindWait(resources, resource)?.ExitCode ?? 0) ? null
                 : Create($"exited with code {code}", isFinal: true),
             _ when state == KnownResourceStates.NotStarted && IsManual(resource) =>
                 Create("starts only on request. Remove its WithExplicitStart() for the drill", isFinal: true),

@@ -1,5 +1,6 @@
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
@@ -95,7 +96,7 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
                 return new($"{app.Name} exited, because a background service failed", id, IsFinal: true);
             }
 
-            if (app.HasAnnotationOfType<EndpointAnnotation>() && _states.FindCompletionWait(app) is null
+            if (app.HasAnnotationOfType<EndpointAnnotation>() && OneTimeJobs.FindWait(Topology.Services.Model.Resources, app) is null
                 && !setup.Jobs.Contains(app.Name, StringComparer.OrdinalIgnoreCase))
             {
                 return new($"{app.Name} exited, although it has an endpoint. If it runs once, pass --jobs {app.Name}", id, IsFinal: true);
