@@ -11,7 +11,7 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
     /// <summary>The maximum number of key patterns that a sentence names.</summary>
     private const int MaxNamed = 4;
 
-    private const string Topology = "To shorten outages, use a topology that fails over, such as AddRedis(...).RunAsSentinel().";
+    private const string Topology = "To shorten outages, use a topology that fails over, such as the one that RunAsSentinel() starts.";
 
     private const string FusionCacheCode = """
         ZiggyCreatures.Caching.Fusion.FusionCacheGlobalDefaults
@@ -24,41 +24,53 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
     private readonly List<string> _limits = [];
     private bool _needsTopology;
 
+    /// <summary>Gets a value indicating whether the app's health check failed during a fault.</summary>
+    public bool IsUnhealthy { get; init; }
+
+    /// <summary>Gets a value indicating whether the app took long to replace a silent connection.</summary>
+    public bool IsSlowToReconnect { get; init; }
+
+    /// <summary>Gets a value indicating whether a request failed although all of its caches fail open.</summary>
+    public bool FailsOnMiss { get; init; }
+
     private bool IsActive => app.Profile.Features.HasFlag(AppFeatures.Resilience);
 
     /// <summary>Returns the fix, or null if there is nothing to say about the app.</summary>
     /// <param name="waits">The app's part in the affected requests.</param>
-    /// <param name="isUnhealthy">Whether the app's health check failed during a fault.</param>
-    /// <param name="isSlowToReconnect">Whether the app took long to replace a silent connection.</param>
-    public AppFix? Build(IReadOnlyList<Dependency> waits, bool isUnhealthy, bool isSlowToReconnect)
+    public AppFix? Build(IEnumerable<Dependency> waits)
     {
         var byLibrary = waits.ToLookup(one => one.Library);
         AddLimits(byLibrary);
-        var (steps, code) = ResilienceFix.AppliesTo(app.Profile) ? GetCode(byLibrary, isUnhealthy, isSlowToReconnect) : ([], null);
+        var (steps, code) = ResilienceFix.AppliesTo(app.Profile) ? GetCode(byLibrary) : ([], null);
         string[] topology = _needsTopology ? [Topology] : [];
         return code is null && _limits.Count == 0 ? null : new(app.Name, steps, code, [.. _limits, .. topology]);
     }
 
-    private (string[] Steps, string? Code) GetCode(ILookup<RedisLibrary, Dependency> byLibrary, bool isUnhealthy, bool isSlowToReconnect)
+    private (string[] Steps, string? Code) GetCode(ILookup<RedisLibrary, Dependency> byLibrary)
     {
         var options = GetOptions([.. byLibrary[RedisLibrary.HybridCache], .. byLibrary[RedisLibrary.DistributedCache]]);
         var needsPackage = options.Count > 0
-            || (!IsActive && (byLibrary.Contains(RedisLibrary.OutputCache) || isUnhealthy || isSlowToReconnect));
+            || (!IsActive && (byLibrary.Contains(RedisLibrary.OutputCache) || IsUnhealthy || IsSlowToReconnect));
         if (needsPackage && !IsActive && options.Count == 0 && !byLibrary.Contains(RedisLibrary.OutputCache))
         {
-            _notes.Add(isSlowToReconnect
+            _notes.Add(IsSlowToReconnect
                 ? "The package replaces a silent connection within seconds."
                 : "The package makes the health check report Degraded instead of Unhealthy.");
         }
 
         string?[] parts = [needsPackage ? WriteCall(options) : null, GetFusionCacheCode([.. byLibrary[RedisLibrary.FusionCache]])];
+        if (needsPackage && byLibrary.Contains(RedisLibrary.OutputCache))
+        {
+            _notes.Add("While Redis is down, each request then runs its endpoint instead of using the output cache.");
+        }
+
         if (needsPackage && byLibrary.Contains(RedisLibrary.Session))
         {
-            _notes.Add("A page that then no longer fails can show an empty session instead.");
+            _notes.Add("Pages that fail today can then load with an empty session, such as an empty cart.");
         }
 
         string?[] steps =
-            [needsPackage ? ResilienceFix.GetSetup(app.Profile) : null, .. _notes, "Paste this right after CreateBuilder:"];
+            [needsPackage ? ResilienceFix.GetSetup(app.Profile) : null, .. _notes, "Paste the code right after CreateBuilder."];
         return parts is [null, null] ? ([], null) : ([.. steps.OfType<string>()], string.Join('\n', parts.OfType<string>()));
     }
 
@@ -92,7 +104,8 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         ];
         if (options.Count > 0)
         {
-            _notes.Add("The drill saw the app fill these keys after a miss. Confirm that it can load all such keys again.");
+            _notes.Add("The app filled the keys in this code after a miss. Confirm that it can load all such keys again, and that none "
+                + "records a payment, a sign-out, or other state.");
             _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["Remove any InstanceName from the prefixes."]);
         }
 
@@ -105,7 +118,7 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         if (undeclared.FindAll(key => !IsCovered(key)) is [_, ..] unproven)
         {
             AddStore($"Requests need {List(unproven.Select(prefixes.GetShape))}, and the drill has no evidence that those keys are only a "
-                + "cache. If you know that they are, add them to CacheKeyPrefixes. If Redis is their store, no line keeps the app up.");
+                + "cache. Declare them only if a false miss is harmless. If Redis is their store, no line of code keeps the app up.");
         }
 
         return options;
@@ -135,22 +148,28 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
 
     private void AddLimits(ILookup<RedisLibrary, Dependency> waits)
     {
+        if (FailsOnMiss)
+        {
+            _limits.Add("Some requests fail although the app already treats a Redis failure as a miss. Check its log for errors in the "
+                + "code that loads the data, which then runs for every request.");
+        }
+
         if (waits.Contains(RedisLibrary.Session))
         {
-            _limits.Add("No line keeps the session up, and ASP.NET Core hides its errors. Check ISession.IsAvailable, and use "
-                + "UseWhen to limit UseSession to the routes that need it.");
+            _limits.Add("Every route behind UseSession needs Redis, and ASP.NET Core hides the errors. Make sure that UseWhen limits it to "
+                + "the routes that need it, and that those check ISession.IsAvailable.");
         }
 
         if (waits.Contains(RedisLibrary.SignalR))
         {
-            AddStore("No line lets SignalR deliver messages without its backplane.");
+            AddStore("SignalR can't deliver messages without its backplane.");
         }
 
         if (waits.Contains(RedisLibrary.Direct))
         {
             var keys = List(waits[RedisLibrary.Direct].Select(one => one.Command.Signal.Pattern!));
             AddStore($"Requests send direct commands on {keys}. If that data is only a cache, catch the errors and set a short timeout. "
-                + "If Redis is the app's store, no line keeps the app up.");
+                + "If Redis is the app's store, no line of code keeps the app up.");
         }
     }
 

@@ -17,7 +17,8 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
 
     [GeneratedRegex(
         @"session|token|ticket|authentic|authoriz|revo[ck]|(deny|black|block) ?list|idempot|verif|nonce|csrf|secret|throttl|cooldown|mutex"
-            + @"|data ?protection|(auth|basket|cart|counter|limit)s?\b|\b(sess|lock|lease|count|otp|code|pin|jti|mfa|reset)s?\b",
+            + @"|charged|payment|receipt|dedup|data ?protection"
+            + @"|(auth|basket|cart|counter|limit)s?\b|\b(sess|lock|lease|count|otp|code|pin|jti|mfa|reset)s?\b",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex StateWord { get; }
 

@@ -23,22 +23,26 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
             from request in result.Impact!.Requests
             where request.IsAffected
             group (Impact: request, Result: result) by (App: result.Resource, Label: request.Request) into same
-            let waits = all[same.Key.App].FindAll(one =>
-                one.Command.Request == same.Key.Label && !RequestDependencies.FailsOpen(profiles[one.Command.App], one))
-            let failed = same.Sum(one => one.Impact.Failed)
-            let slowest = same.Max(one => one.Impact.MaxMilliseconds) / 1000.0
-            orderby failed descending, slowest descending
-            let fixable = same.Any(one => IsDueToFault(one.Result)) ? waits : []
-            select (Waits: fixable, Text: Describe($"{same.Key.App}, {same.Key.Label}", waits, failed, slowest))).ToList();
+            let used = all[same.Key.App].FindAll(one => one.Command.Request == same.Key.Label)
+            select new AffectedRequest(same.Key.App, [.. same.Select(one => one.Impact)])
+            {
+                Waits = used.FindAll(one => !RequestDependencies.FailsOpen(profiles[one.Command.App], one)),
+                UsesRedis = used.Count > 0,
+                IsDueToFault = same.Any(one => IsDueToFault(one.Result)),
+            }).OrderByDescending(one => (one.Failed, one.Slowest)).ToList();
+
+        var fixable = affected.FindAll(one => one.IsDueToFault);
         var prefixes = new CachePrefixes([.. timeline.Apps.SelectMany(app => app.Keys)], [.. all.Values.SelectMany(one => one)]);
         var fixes =
             from app in timeline.Apps
-            let own = results.Where(result => result.Resource == app.Name && IsDueToFault(result)).ToList()
-            select new AppFixBuilder(app, prefixes).Build(
-                waits: [.. affected.SelectMany(one => one.Waits).Where(one => one.Command.App == app.Name)],
-                isUnhealthy: own.Exists(result => result.Impact!.Health is { IsAffected: true }),
-                isSlowToReconnect: own.Find(one => one.Scenario == DrillScenario.SilentConnections.Name)?.Seconds > MaxSilenceSeconds);
-        return new([.. affected.Select(one => one.Text)], [.. fixes.OfType<AppFix>()]);
+            let own = results.FindAll(result => result.Resource == app.Name && IsDueToFault(result))
+            select new AppFixBuilder(app, prefixes)
+            {
+                IsUnhealthy = own.Exists(result => result.Impact!.Health is { IsAffected: true }),
+                IsSlowToReconnect = own.Find(one => one.Scenario == DrillScenario.SilentConnections.Name)?.Seconds > MaxSilenceSeconds,
+                FailsOnMiss = fixable.Exists(one => one.App == app.Name && one is { UsesRedis: true, Waits: [], Failed: > 0 }),
+            }.Build(fixable.SelectMany(one => one.Waits).Where(one => one.Command.App == app.Name));
+        return new([.. affected.Select(one => one.Describe())], [.. fixes.OfType<AppFix>()]);
     }
 
     /// <summary>Returns the cause of an exceeded budget with the fixes as its advice. Any other cause is returned unchanged.</summary>
@@ -53,11 +57,26 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
     /// <summary>Determines whether only the fault explains an impact. Any other finding has its own fix.</summary>
     private static bool IsDueToFault(DrillResult result) => result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
 
-    private static string Describe(string request, List<Dependency> waits, int failed, double slowest)
+    /// <summary>Holds the impact on one request in all scenarios that affected it.</summary>
+    private sealed record AffectedRequest(string App, DrillRequestImpact[] Impacts)
     {
-        var libraries = string.Join(", ", waits.Select(one => one.Library).Distinct().Order().Select(RequestDependencies.GetName));
-        return $"{request}: {(failed > 0 ? $"{failed} failed, " : null)}up to {Units.Time(slowest)}"
-            + (waits.Count > 0 ? $", waiting for {libraries}." : ".");
+        /// <summary>Gets the dependencies that don't fail open.</summary>
+        public required List<Dependency> Waits { get; init; }
+
+        public bool UsesRedis { get; init; }
+
+        public bool IsDueToFault { get; init; }
+
+        public int Failed => Impacts.Sum(impact => impact.Failed);
+
+        public double Slowest => Impacts.Max(impact => impact.MaxMilliseconds) / 1000.0;
+
+        public string Describe()
+        {
+            var libraries = string.Join(" and ", Waits.Select(one => one.Library).Distinct().Order().Select(RequestDependencies.GetName));
+            return $"{App}, {Impacts[0].Request}: {(Failed > 0 ? $"{Failed} failed, " : null)}up to {Units.Time(Slowest)}"
+                + (Waits.Count > 0 ? $", waiting for {libraries}." : ".");
+        }
     }
 }
 
@@ -68,8 +87,9 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 /// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
 internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
 {
-    public string Text => string.Join(' ', [$"In {App}:", .. Limits, .. Steps]);
+    public string Text => string.Join(' ', [$"In {App}:", .. Steps, .. Limits]);
 
-    /// <summary>Returns the text, followed by a blank line and the code if there is any.</summary>
-    public override string ToString() => $"{Text}\n\n{Code}".TrimEnd();
+    /// <summary>Gets the steps with a blank line and the code, if there is any, followed by each limit.</summary>
+    public IEnumerable<string> Paragraphs =>
+        (Code is null ? Limits : Limits.Prepend($"{string.Join(' ', Steps)}\n\n{Code}")).Select(text => $"In {App}: {text}");
 }

@@ -10,7 +10,8 @@ namespace RedisTopologies.Hosting.Drills.Advice;
 /// <param name="Key">The keys, if the library stores them in <c>IDistributedCache</c>; otherwise, null.</param>
 internal sealed record Dependency(RequestCommand Command, RedisLibrary Library, KeyUse? Key = null)
 {
-    public bool IsInGet => Command.Request.StartsWith("GET ", StringComparison.Ordinal);
+    /// <summary>Gets a value indicating whether the request is a GET whose path doesn't suggest that it changes something.</summary>
+    public bool IsInGet => Command.Request.StartsWith("GET ", StringComparison.Ordinal) && !Command.IsAction;
 
     /// <summary>Gets a value indicating whether a request other than a GET replaces or removes a cache entry or a tag.</summary>
     public bool IsInvalidation => !IsInGet && (Command.Signal.IsDeletion || Command.Signal.Command is "HMSET" or "HSET");

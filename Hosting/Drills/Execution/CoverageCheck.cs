@@ -52,7 +52,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             [
                 .. from reach in measured
                    from command in reach.Signals
-                   select new RequestCommand(reach.Label, command.App, command.Signal),
+                   select new RequestCommand(reach.Label, command.App, command.Signal, Targets.IsAction(reach.Label)),
             ];
             var visits = survey.Crawlers.GetValueOrDefault(app)?.Visits ?? [];
             app.Timeline.HasOnlyErrors = visits.Exists(visit => visit.Status is ['5', ..]) && !visits.Exists(visit => visit.IsSuccess);

@@ -173,6 +173,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
         return
             from read in used
             where read is { Kind: SignalKind.Read, Pattern.Length: > 0 } && !CachePrefixes.IsStateName(read.Pattern) && !IsTag(read.Pattern)
+            where !app.Keys.Any(key => key.Pattern == read.Pattern && key is { IsUpdated: true, IsFilled: false })
             let kinds = app.Signals.Where(signal => signal.Pattern == read.Pattern).Select(signal => signal.Kind)
             where !kinds.Contains(SignalKind.Result) && (kinds.Contains(SignalKind.Write) || !kinds.Contains(SignalKind.Miss))
             where !judge.GetBaseline(app).Work.Keys.Any(signal => signal.IsStored && signal.Pattern == read.Pattern)

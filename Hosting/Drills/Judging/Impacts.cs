@@ -136,7 +136,8 @@ internal static class Impacts
 
     private static IEnumerable<string> Summarize(DrillRequestImpact[] requests, DrillRequestImpact? health)
     {
-        foreach (var request in requests.Where(one => one.IsAffected && (one.HeldUp + one.NotSent == 0 || one.Failed + one.Slow > 0)))
+        var affected = requests.Where(one => one.IsAffected && (one.HeldUp + one.NotSent == 0 || one.Failed + one.Slow > 0));
+        foreach (var request in affected.OrderByDescending(one => (one.Failed, one.MaxMilliseconds)))
         {
             var (sent, were) = (Units.Count(request.Sent, "request"), request.Slow == 1 ? "was" : "were");
             var counts = request.Failed == 0 ? $"{request.Slow} of {sent} {were} slow"

@@ -49,7 +49,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             HasBudget = options.HasBudget,
             Causes = causes,
             Advice = advice,
-            Recommendations = [.. advice.Requests, .. fixes.Select(fix => $"{fix}")],
+            Recommendations = [.. advice.Requests, .. fixes.SelectMany(fix => fix.Paragraphs)],
             Harms = harms,
             Warnings =
             [
@@ -115,7 +115,8 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             && !(result.IsUncovered && options.IsStandalone));
         var accepted = results.Count(one => one.IsAccepted) is > 0 and var count ? $", with {Units.Count(count, "accepted result")}" : null;
         var passed = results.Where(one => one.IsAccepted || !one.IsUncovered).DistinctBy(one => one.Scenario).Count();
-        var reason = !options.HasBudget && results.Any(one => one.Impact is { IsAffected: true }) ? ", because it has no budget" : null;
+        var isTolerated = !options.HasBudget && results.Any(one => one.Impact is { IsAffected: true });
+        var reason = isTolerated ? ", because it sets no limit on errors or latency" : null;
         var drill = $"The drill of {name}";
         return findings > 0 ? (DrillOutcome.Failed, $"{drill} has {Units.Count(findings, "finding")}. {abortReason}".TrimEnd())
             : abortReason is not null ? (DrillOutcome.Inconclusive, abortReason)

@@ -58,7 +58,7 @@ internal static class ReportGrid
     {
         var affected = impact.Requests.Where(request => request.IsAffected).ToList();
         var failing = affected.FindAll(request => request.Failed > 0);
-        return failing.Count > 0 ? $"{failing.Sum(one => one.Failed)} of {failing.Sum(one => one.Sent)} failed"
+        return failing.Count > 0 ? $"{failing.Sum(one => one.Failed)} of {impact.Requests.Sum(one => one.Sent)} failed"
             : affected.Count > 0 && affected.TrueForAll(one => one is { Slow: 0, NotSent: > 0 }) ? "steps not sent"
             : affected.Count > 0 ? $"slow, {Units.Time(affected.Max(one => one.MaxMilliseconds) / 1000.0)}"
             : "unhealthy";

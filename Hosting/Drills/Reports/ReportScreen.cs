@@ -12,6 +12,9 @@ internal sealed class ReportScreen(DrillReport report, int width)
 {
     public const int MaxLines = 40;
 
+    /// <summary>The number of affected requests that take precedence over the details of findings.</summary>
+    private const int MinRequests = 3;
+
     private readonly List<Part> _parts = [];
 
     private enum Priority
@@ -29,7 +32,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
         foreach (var (index, request) in report.Advice.Requests.Index())
         {
             string[] heading = index == 0 ? ["What users saw:"] : [];
-            Add("requests", index == 0 ? Priority.Highest : Priority.Low, [.. heading, .. Wrap(request)]);
+            Add("requests", index < MinRequests ? Priority.Highest : Priority.Low, [.. heading, .. Wrap(request)]);
         }
 
         // The fixes explain an exceeded budget.
@@ -83,8 +86,11 @@ internal sealed class ReportScreen(DrillReport report, int width)
         var advice = cause.Advice.Split(ResilienceFix.Alternative);
         var code = cause.Code is not null && advice.Length == 1 ? " The code is in the full report." : null;
         var evidence = finding.Evidence.Take(1).Prepend($"{result.Resource}, {result.Scenario}{ReportText.GetMark(finding.IsAccepted)}:");
-        Add(cause.Id, finding.IsAccepted ? Priority.Low : Priority.High,
-            [.. Wrap(cause.Title, indent: ""), .. Wrap(string.Join(' ', evidence)), .. Wrap($"Fix: {advice[0].TrimEnd()}{code}")]);
+
+        // The title has the higher priority, so that the screen names every finding even if it has no room for the details.
+        Add("findings", finding.IsAccepted ? Priority.Low : Priority.Highest, Wrap(cause.Title, indent: ""));
+        Add("findings", finding.IsAccepted ? Priority.Low : Priority.Medium,
+            [.. Wrap(string.Join(' ', evidence)), .. Wrap($"Fix: {advice[0].TrimEnd()}{code}")]);
     }
 
     /// <summary>Adds a fix. Its code and steps are one part, so that the code is never shown without its conditions.</summary>
@@ -98,7 +104,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
         if (fix.Limits.Count > 0)
         {
             var heading = fix.Code is null ? $"No code to paste for {fix.App}:" : $"What that leaves in {fix.App}:";
-            Add($"fix {fix.App}", Priority.Medium, [heading, .. Wrap(string.Join(' ', fix.Limits))]);
+            Add($"fix {fix.App}", Priority.High, [heading, .. Wrap(string.Join(' ', fix.Limits))]);
         }
     }
 
@@ -116,7 +122,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
             var scenarios = report.Results.Where(one => one is { Findings.Count: > 0, IsAccepted: false }).Select(one => one.Scenario)
                 .Union([DrillScenario.Outage.Name, DrillScenario.SlowRedis.Name]);
             var budget = report.Advice.Fixes.All(fix => fix.Limits.Count == 0) ? " --max-errors 1% --max-latency 1s" : null;
-            return $"Apply the fix, and run the drill again with these options:\n--scenarios {string.Join(',', scenarios)}{budget}";
+            return $"Apply the fix, and add these options to the same command:\n--scenarios {string.Join(',', scenarios)}{budget}";
         }
 
         if (report.Outcome == DrillOutcome.Inconclusive && ReportGrid.HasResults(report) && report.Results

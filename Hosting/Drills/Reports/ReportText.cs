@@ -36,7 +36,7 @@ internal static class ReportText
         select $"To run one scenario again, pass '--scenarios {result.Scenario}'. To accept a finding, pass "
             + $"'--accept {result.Resource}:{result.Scenario}:{finding.Cause.Split('/')[0]}' or call {nameof(DrillOptions.AcceptCause)}.")
         .FirstOrDefault() ?? (!report.HasBudget && report.Results.Any(result => result is { Findings: [], Impact.IsAffected: true })
-            ? "Impact fails a drill only if it exceeds a budget, such as '--max-errors 1% --max-latency 1s'."
+            ? "To make such an impact fail the drill, set a budget, such as '--max-errors 1% --max-latency 1s'."
             : null);
 
     /// <summary>Replaces the characters that would control a terminal or are invalid in XML. Line feeds and tabs remain.</summary>
@@ -60,8 +60,8 @@ internal static class ReportText
             .Where(result => report.Comparison?.Apps.Contains(result.Resource) != true)
             .Select(result => ($"{result.Resource}, {result.Scenario}:", result.Impact!.Summary))]),
         CreateSection("What the requests waited for:", report.Advice.Requests),
-        .. report.Advice.Fixes.Where(fix => report.Recommendations.Contains($"{fix}"))
-            .Select(fix => CreateSection($"Fix for {fix.App}:", fix.Limits.Concat(fix.Steps)) with { Code = fix.Code }),
+        .. report.Advice.Fixes.Where(fix => report.Recommendations.Contains(fix.Paragraphs.First()))
+            .Select(fix => CreateSection($"Fix for {fix.App}:", fix.Steps.Concat(fix.Limits)) with { Code = fix.Code }),
         CreateSection("Inconclusive:", GetUndecided(report, isUncovered: false)),
         CreateSection("Not covered:", GetUndecided(report, isUncovered: true)),
         CreateSection("Recovered:", report.Results.Where(result => result.Outcome == DrillOutcome.Passed)

@@ -36,4 +36,5 @@ internal sealed record KeyUse(string Pattern, string Name, RedisLibrary Library,
 /// <param name="Request">The label of the request.</param>
 /// <param name="App">The name of the app that sends the command. It can differ from the app that receives the request.</param>
 /// <param name="Signal">The command.</param>
-internal sealed record RequestCommand(string Request, string App, Signal Signal);
+/// <param name="IsAction">Whether the request's path has a word such as <c>confirm</c> or <c>logout</c>.</param>
+internal sealed record RequestCommand(string Request, string App, Signal Signal, bool IsAction = false);

@@ -15,7 +15,8 @@ public sealed class DrillAdviceTests
     public async Task Only_the_products_are_suggested_and_the_suggested_code_keeps_them_up(string argument, string library)
     {
         var report = await DrillAsync(
-            [("shop", [argument]), ("fixed", [argument, "fixed"])], [Product, "/me", "POST /logout", "/pin", "/link", "POST /orders"]);
+            [("shop", [argument]), ("fixed", [argument, "fixed"])],
+            [Product, "/me", "POST /logout", "/pin", "/link", "POST /orders", "/confirm"]);
 
         var original = report.Advice.Fixes.Single(fix => fix.App == "shop");
         var program = Path.Join(Path.GetDirectoryName(new Projects.Checkout().ProjectPath), "Program.cs");

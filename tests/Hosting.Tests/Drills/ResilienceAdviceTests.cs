@@ -54,7 +54,7 @@ public sealed class ResilienceAdviceTests
         var report = new SimulatedDrill(null, app).Trial(SlowDuringFault).Report;
 
         Assert.Equal($"api, GET /: up to 1.5 s, waiting for {library}.", report.Recommendations[0]);
-        Assert.Contains(fix, report.Recommendations[1]);
+        Assert.Contains(fix, string.Join(' ', report.Recommendations));
         Assert.StartsWith("Users waited up to 1.5 s, in 1 scenario.", report.Summary, StringComparison.Ordinal);
     }
 
@@ -107,6 +107,25 @@ public sealed class ResilienceAdviceTests
     }
 
     [Fact]
+    public void A_GET_that_changes_something_is_no_evidence_of_a_cache()
+    {
+        var key = new KeyUse("done:*", "done:*", RedisLibrary.DistributedCache, IsFilled: true);
+        var read = new RequestCommand("GET /checkout/confirm", "api", new(SignalKind.Read, "HMGET", key.Pattern), IsAction: true);
+
+        Assert.Null(new CachePrefixes([key], [new(read, key.Library, key)]).Find(key));
+    }
+
+    [Fact]
+    public void A_request_that_fails_although_its_cache_fails_open_is_not_blamed_on_a_timeout()
+    {
+        var app = App(AppFeatures.Resilience) with { Commands = [OutputCache] };
+        var drill = new SimulatedDrill(null, app) { Options = { MaxErrors = 0 } }
+            .Trial(time => new() { Status = time < 0 ? "500" : "200" });
+
+        Message.Names(Assert.Single(drill.Report.Causes).Advice, "the code that loads the data");
+    }
+
+    [Fact]
     public void FusionCache_gets_no_global_timeout_if_a_key_is_missed_but_never_filled()
     {
         var app = App(AppFeatures.FusionCache) with
@@ -135,7 +154,7 @@ public sealed class ResilienceAdviceTests
             new(new("POST /", "api", new(SignalKind.Write, "HMSET", tag)), RedisLibrary.HybridCache, app.Keys[1]),
         ];
 
-        var fix = new AppFixBuilder(app, new(app.Keys, waits)).Build(waits, isUnhealthy: false, isSlowToReconnect: false)!;
+        var fix = new AppFixBuilder(app, new(app.Keys, waits)).Build(waits)!;
 
         Message.Names(fix.Code!, "Add(\"item:\")", "Add(\"Products\")", "DeferInvalidations = true");
         Assert.Empty(fix.Limits);

@@ -40,6 +40,7 @@ app.MapGet("/link", async () =>
 
 // Idempotency keys, which are filled after a miss just as a cache is.
 app.MapPost("/orders", () => GetOrCreateAsync($"shop:d:{Guid.NewGuid()}", """{ "status": "Created" }"""));
+app.MapGet("/confirm", () => GetOrCreateAsync("shop:e:1", """{ "status": "Confirmed" }"""));
 
 if (args.Contains("session"))
 {

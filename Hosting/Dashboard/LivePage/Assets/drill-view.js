@@ -19,13 +19,13 @@ function describeOutcome({ outcome, seconds, cause }) {
   }[outcome];
 }
 
-/** Adds up the numbers of the affected requests. @param {DrillResult} result */
+/** Adds up the failures of the affected requests, and all that were sent. @param {DrillResult} result */
 function measureImpact({ impact }) {
   const requests = impact?.requests.filter(request => request.isAffected) ?? [];
   const failing = requests.filter(request => request.failed > 0);
   return {
     failed: failing.reduce((sum, request) => sum + request.failed, 0),
-    sent: failing.reduce((sum, request) => sum + request.sent, 0),
+    sent: (impact?.requests ?? []).reduce((sum, request) => sum + request.sent, 0),
     latency: Math.max(0, ...requests.map(request => request.maxMilliseconds)),
   };
 }
