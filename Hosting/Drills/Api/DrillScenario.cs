@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Drills.Scenarios;
-using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies;
 
@@ -80,7 +79,7 @@ public sealed class DrillScenario
 
     internal Scenario Definition { get; }
 
-    internal bool AffectsOnlyWrites => Definition.Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites);
+    internal bool AffectsOnlyWrites => Definition.AffectsOnlyWrites;
 
     /// <summary>Gets the sets and the single scenarios that a command can select, keyed by name.</summary>
     internal static IReadOnlyList<KeyValuePair<string, IReadOnlyList<DrillScenario>>> Selections { get; } =

@@ -18,6 +18,8 @@ internal abstract class Scenario(string name, string description, ScenarioTraits
 
     public ScenarioTraits Traits => traits;
 
+    public bool AffectsOnlyWrites => Traits.HasFlag(ScenarioTraits.AffectsOnlyWrites);
+
     /// <summary>Gets the total number of times that each safe request is retried if it fails during the fault.</summary>
     public virtual int Retries => 0;
 
