@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Causes;
+using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Checks;
 
@@ -12,8 +13,15 @@ internal static class ReplicaCheck
         const string text = "It keeps publishing to a replica, which accepts the messages but doesn't forward them. "
             + "Subscribers on the new primary miss them.";
         double[] times = [.. trial.After.Samples.Where(one => one.Connections.ReplicaPublishes > 0).Select(one => one.Time)];
-        var canRecur = trial.Last.Connections.OnReplica > 0;
-        return times is [] ? [] : [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times, canRecur)];
+        if (times is [])
+        {
+            return [];
+        }
+
+        // An app that rarely publishes may still use the replica, unless a later message has gone to the primary.
+        var hasMoved = trial.Last.Connections.OnReplica == 0
+            || trial.App.GetPeriod(times[^1], trial.Now).Signals.Any(signal => signal is { Kind: SignalKind.Write, IsStored: false });
+        return [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times, canRecur: !hasMoved)];
     }
 
     private static IEnumerable<CheckResult> CheckWrites(Trial trial)

@@ -35,7 +35,7 @@ internal static partial class Targets
 
     [GeneratedRegex(
         @"\b(add|create|update|save|set|submit|publish|enqueue|trigger|run|start|stop|kill|crash|exit|quit"
-        + @"|migrate|import|sync|enable|disable|toggle|buy|pay|disconnect)\b",
+        + @"|migrate|import|sync|enable|disable|toggle|buy|pay|charge|confirm|disconnect)\b",
         Options | RegexOptions.IgnoreCase,
         Timeout)]
     private static partial Regex Verb { get; }

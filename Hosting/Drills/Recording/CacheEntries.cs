@@ -59,10 +59,10 @@ internal sealed partial class CacheEntries
         }
 
         OnWrite(entry, value);
-        foreach (var tagged in _entries.Values.Where(one => one.IsHybrid && pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal)))
+        if (pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal))
         {
             // After a tag is removed, HybridCache finds the old entry in Redis, rejects it, and loads the value again.
-            tagged.OpenMisses = Math.Max(tagged.OpenMisses, 1);
+            _entries.Values.Where(one => one is { IsHybrid: true, OpenMisses: 0 }).ToList().ForEach(one => one.OpenMisses = 1);
         }
 
         return null;

@@ -121,7 +121,8 @@ internal sealed class ReportScreen(DrillReport report, int width)
             // A budget can't be met while a request still depends on Redis.
             var scenarios = report.Results.Where(one => one is { Findings.Count: > 0, IsAccepted: false }).Select(one => one.Scenario)
                 .Union([DrillScenario.Outage.Name, DrillScenario.SlowRedis.Name]);
-            var budget = report.Advice.Fixes.All(fix => fix.Limits.Count == 0) ? " --max-errors 1% --max-latency 1s" : null;
+            var needsBudget = !report.HasBudget && report.Advice.Fixes.All(fix => fix.Limits.Count == 0);
+            var budget = needsBudget ? " --max-errors 1% --max-latency 1s" : null;
             return $"Apply the fix, and add these options to the same command:\n--scenarios {string.Join(',', scenarios)}{budget}";
         }
 
