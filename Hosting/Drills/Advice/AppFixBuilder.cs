@@ -3,7 +3,7 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Advice;
 
-/// <summary>Writes the code that keeps one app's requests up, and names the dependencies that no code can keep up.</summary>
+/// <summary>Builds the suggested fix for one app, and lists the Redis dependencies that the fix doesn't cover.</summary>
 /// <param name="app">The app.</param>
 /// <param name="prefixes">The evidence about the keys.</param>
 internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
@@ -27,16 +27,16 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
     /// <summary>Gets a value indicating whether the app's health check failed during a fault.</summary>
     public bool IsUnhealthy { get; init; }
 
-    /// <summary>Gets a value indicating whether the app took long to replace a silent connection.</summary>
+    /// <summary>Gets a value indicating whether the app was slow to replace an unresponsive connection.</summary>
     public bool IsSlowToReconnect { get; init; }
 
-    /// <summary>Gets a value indicating whether a request failed although all of its caches fail open.</summary>
+    /// <summary>Gets a value indicating whether a request failed even though its caches treat Redis errors as misses.</summary>
     public bool FailsOnMiss { get; init; }
 
     private bool IsActive => app.Profile.Features.HasFlag(AppFeatures.Resilience);
 
     /// <summary>Returns the fix, or null if there is nothing to say about the app.</summary>
-    /// <param name="waits">The app's part in the affected requests.</param>
+    /// <param name="waits">The Redis calls that this app makes for the affected requests.</param>
     public AppFix? Build(IEnumerable<Dependency> waits)
     {
         var byLibrary = waits.ToLookup(one => one.Library);

@@ -60,7 +60,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
     /// <summary>Holds the impact on one request in all scenarios that affected it.</summary>
     private sealed record AffectedRequest(string App, DrillRequestImpact[] Impacts)
     {
-        /// <summary>Gets the dependencies that don't fail open.</summary>
+        /// <summary>Gets the dependencies that don't treat a Redis error as a cache miss.</summary>
         public required List<Dependency> Waits { get; init; }
 
         public bool UsesRedis { get; init; }

@@ -20,7 +20,7 @@ internal enum AppFeatures
 {
     None = 0,
 
-    /// <summary>Values that appear only in saved timelines. They have no effect.</summary>
+    // These two values have no effect. They exist so that saved timelines that contain them can be read.
     OutputCache = 1,
     DistributedCache = 2,
 

@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Checks that the impact of a fault is within the limits that the user has set.</summary>
 internal static class BudgetCheck
 {
-    /// <summary>The seconds from which a fault outlasts common timeouts, so that a request that missed it might have failed.</summary>
+    /// <summary>The duration, in seconds, above which a fault outlasts common client timeouts.</summary>
     private const double LongFault = 12;
 
     public static DrillCause Exceeded { get; } = new(

@@ -5,10 +5,10 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Recognizes the 429 responses of an app's own rate limit, and warns that they were left out.</summary>
 internal static class RateLimitCheck
 {
-    /// <summary>The seconds that a fault can need to take effect.</summary>
+    /// <summary>The maximum time for a fault to take effect, in seconds.</summary>
     private const double Onset = 1;
 
-    /// <summary>The seconds after a fault that a limiter can need to reconnect.</summary>
+    /// <summary>The maximum time for a Redis-backed rate limiter to reconnect after a fault, in seconds.</summary>
     private const double ReconnectTime = 10;
 
     public static IEnumerable<CheckResult> Run(Trial trial) =>

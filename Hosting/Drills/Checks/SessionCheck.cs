@@ -5,10 +5,10 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Warns if a request succeeded although its session couldn't be read or saved. ASP.NET Core only logs such errors.</summary>
 internal static class SessionCheck
 {
-    /// <summary>The words that identify this warning. Reports show it before any other.</summary>
+    /// <summary>The phrase by which reports recognize this warning and give it priority.</summary>
     public const string Failure = "session commands failed";
 
-    /// <summary>The seconds after a response in which the session can still be saved and sampled.</summary>
+    /// <summary>The time to allow after a response for the session to be saved and sampled, in seconds.</summary>
     private const double Margin = 2 * AppSample.Interval;
 
     public static IEnumerable<CheckResult> Run(Trial trial) =>

@@ -12,7 +12,7 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     /// <summary>The seconds after which a difference that could be chance no longer delays a pass.</summary>
     public const double DoubtTime = 20;
 
-    /// <summary>The number of samples in which an event must occur to count as lasting.</summary>
+    /// <summary>The minimum number of samples with an event before the event counts as a lasting failure.</summary>
     private const int LastingSamples = 3;
 
     public DrillTimeline Timeline => timeline;
@@ -49,7 +49,7 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     public double GetWindow(double resumed) => Math.Min(now - resumed, Math.Max(timeline.SettleTime, (now - resumed) / 2));
 
     /// <summary>Checks that an event no longer recurs, given the times of the samples after the fault in which it occurred.</summary>
-    /// <remarks>If its cause is known to remain, as <paramref name="canRecur"/> says, a short pause isn't enough.</remarks>
+    /// <remarks>If <paramref name="canRecur"/> is true, the event must be absent for all of <see cref="DoubtTime"/>.</remarks>
     public CheckResult CheckEvents(string subject, string text, DrillCause? cause, IReadOnlyList<double> times, bool canRecur = false)
     {
         var gap = times.Zip(times.Skip(1), (earlier, later) => later - earlier).Append(0).Max();

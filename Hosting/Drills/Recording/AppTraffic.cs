@@ -101,7 +101,7 @@ internal sealed partial class AppTraffic
     public void OnError(string code, Activity? activity) =>
         _errors[code] = new(code, activity?.Description ?? "its handshake", 1 + (_errors.GetValueOrDefault(code)?.Count ?? 0));
 
-    /// <summary>Counts a new connection. The caller needn't hold the lock.</summary>
+    /// <summary>Counts a new connection. This method is thread-safe.</summary>
     public void OnConnecting() => Interlocked.Increment(ref _attempts);
 
     /// <summary>Remembers a queue that the app consumes, so that its length can be read.</summary>
@@ -126,7 +126,7 @@ internal sealed partial class AppTraffic
     /// <summary>Forgets the queues of an app that has stopped, because their names can change with each start.</summary>
     public void ForgetQueues() => _queues = [];
 
-    /// <summary>Returns the totals and the successful commands since the previous call. The caller needn't hold the lock.</summary>
+    /// <summary>Returns and resets the traffic totals and the counts of successful commands. This method is thread-safe.</summary>
     public (TrafficTotals Totals, List<(Signal Signal, long Count)> Commands) TakeUsage()
     {
         lock (Gate)

@@ -60,7 +60,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         };
     }
 
-    /// <summary>Returns a sentence that says what users saw, with a trailing space, or null if no scenario has completed.</summary>
+    /// <summary>Returns the start of the summary, which describes the impact on users, or null if no scenario has completed.</summary>
     private static string? DescribeImpact(DrillResult[] results, string[] harms)
     {
         var impacts = results.Where(result => result.Impact is not null).ToList();

@@ -13,7 +13,7 @@ public sealed class TcpProxy : IAsyncDisposable
 {
     private const int BufferBytes = 64 * 1024;
 
-    /// <summary>The number of delayed chunks in each direction, which is more than any test or benchmark has in flight.</summary>
+    /// <summary>The maximum number of delayed chunks that are queued in each direction.</summary>
     private const int MaxChunks = 4096;
 
     private readonly TcpListener _listener;
