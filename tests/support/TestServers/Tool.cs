@@ -30,8 +30,7 @@ public static class Tool
         var errors = process.StandardError.ReadToEndAsync(limit.Token);
         try
         {
-            await process.StandardInput.WriteAsync(input.AsMemory(), limit.Token);
-            process.StandardInput.Close();
+            await WriteAsync(process.StandardInput, input, limit.Token);
             await process.WaitForExitAsync(limit.Token);
         }
         catch (OperationCanceledException)
@@ -43,5 +42,20 @@ public static class Tool
         return process.ExitCode == 0
             ? await output
             : throw new InvalidOperationException($"{command} exited with code {process.ExitCode}:\n{await output}\n{await errors}");
+    }
+
+    private static async Task WriteAsync(StreamWriter writer, string input, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using (writer)
+            {
+                await writer.WriteAsync(input.AsMemory(), cancellationToken);
+            }
+        }
+        catch (IOException)
+        {
+            // The command has exited without reading its input. The exit code determines whether it succeeded.
+        }
     }
 }
