@@ -7,6 +7,9 @@ namespace Hosting.Tests.Drills;
 
 public sealed class ImpactTests
 {
+    private readonly SimulatedDrill _drill = new SimulatedDrill()
+        .Trial(time => new() { Status = time is -4 or -3 ? "500" : "200", Latency = time == -2 ? 1.5 : 0.01 });
+
     [Fact]
     public void A_step_that_is_held_up_past_the_fault_is_affected_and_does_not_meet_a_budget()
     {
@@ -98,9 +101,6 @@ public sealed class ImpactTests
         drill.Report.AssertResults(counts ? [$"api {name} Failed over-budget"] : []);
         Assert.Equal(counts, drill.Result.Impact!.IsAffected);
     }
-
-    private readonly SimulatedDrill _drill = new SimulatedDrill()
-        .Trial(time => new() { Status = time is -4 or -3 ? "500" : "200", Latency = time == -2 ? 1.5 : 0.01 });
 
     [Fact]
     public void Impact_is_reported_but_does_not_fail_a_drill_without_a_budget()
