@@ -45,6 +45,9 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
             var isLeading = await TryPrepareAsync(leader.Endpoint, intent.NewMaster, others).ConfigureAwait(false);
             await SwapAsync(intent).ConfigureAwait(false);
             await AnnounceAsync(intent, isLeading ? leader.Endpoint : null).ConfigureAwait(false);
+
+            // The next step disconnects clients, and a client ignores this notification while it reconnects.
+            await FailoverAnnouncement.PublishAsync(nodes, intent.NewMaster, CancellationToken.None).ConfigureAwait(false);
             await ReconfigureAsync(intent, roles).ConfigureAwait(false);
         }
         finally

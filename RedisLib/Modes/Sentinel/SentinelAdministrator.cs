@@ -126,6 +126,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             }
 
             await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);
+            await FailoverAnnouncement.PublishAsync(nodes, replica, CancellationToken.None).ConfigureAwait(false);
             var others = roles.Where(node => node.Role?.Role == NodeRole.Replica && node.Endpoint != replica);
             await new ForcedRoleChanges(nodes).RepointAsync(others, replica).ConfigureAwait(false);
             nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, replica);

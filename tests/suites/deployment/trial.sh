@@ -59,6 +59,23 @@ restart_all 'rolling restart' 2000000
 go_on 'rolling restart' 2200000
 check_writes 'rolling restart'
 
+# StackExchange.Redis subscribes to this channel on every server, and checks their roles when it receives a message.
+if [ "$topology" = sentinel ]; then
+  channel=__Booksleeve_MasterChanged leaving=$(master) subscribers=()
+  has_subscriber() { ask "$1" pubsub numsub $channel | grep -x 1; }
+  for machine in $(printf '%s\n' "${servers[@]}" | grep -vx "$leaving"); do
+    "${cli[@]}" -h "$machine" subscribe $channel >"$world/$machine/messages" 2>&1 &
+    subscribers+=($!)
+    eventually "the subscription to $machine" has_subscriber "$machine"
+  done
+  end_machine "$leaving" TERM
+  eventually 'the notification of clients' grep -x message "$world/$(master)/messages"
+  kill "${subscribers[@]}" 2>/dev/null
+  start "$leaving"
+  await 'clients notified' "${machines[@]}"
+  check_writes 'clients notified'
+fi
+
 # On Kubernetes, the sentinels and the servers are updated at the same time, so a sentinel can be stopped during its own failover.
 if [ "$topology" = sentinel ]; then
   leader=$topology-sentinel-1 demoted=$(master)
