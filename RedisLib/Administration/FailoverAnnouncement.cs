@@ -16,11 +16,11 @@ internal static class FailoverAnnouncement
     /// <summary>The longest delay between repetitions. Repeated MOVED replies leave only a second between two refreshes.</summary>
     private static readonly TimeSpan MaxInterval = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>How long to repeat the notification if every node is reachable. A refresh then normally takes milliseconds.</summary>
+    /// <summary>How long to repeat the notification if clients keep their connections. A refresh then takes milliseconds.</summary>
     private static readonly TimeSpan RepeatDuration = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long to repeat the notification if a node is down. By default, a refresh waits 5 seconds for that node.</summary>
-    private static readonly TimeSpan RepeatDurationWithNodeDown = TimeSpan.FromSeconds(7);
+    /// <summary>How long to repeat the notification if clients lose a connection. By default, a refresh waits 5 seconds for it.</summary>
+    private static readonly TimeSpan RepeatDurationWithReconnect = TimeSpan.FromSeconds(7);
 
     /// <summary>Publishes to the channel that tells StackExchange.Redis clients to refresh the roles of all nodes.</summary>
     private static readonly RedisCommand Publish = RedisCommand.Create("PUBLISH", "__Booksleeve_MasterChanged", "*");
@@ -39,6 +39,10 @@ internal static class FailoverAnnouncement
         }
     }
 
+    /// <summary>Determines whether a node is down, or the topology has sentinels, whose failovers always disconnect clients.</summary>
+    private static bool MustClientsReconnect(AdministeredNodes nodes) =>
+        nodes.Sentinels.Count > 0 || !nodes.DataConnections.All(node => node.IsConnected);
+
     private static async Task RepeatAsync(AdministeredNodes nodes, RedisEndpoint primary)
     {
         // Use a separate connection. If the next failover pauses writes, PUBLISH blocks and would delay the administrator's commands.
@@ -50,7 +54,7 @@ internal static class FailoverAnnouncement
                 var connection = pool.Get(primary);
                 await connection.WaitUntilConnectedAsync(CancellationToken.None).ConfigureAwait(false);
                 var (elapsed, interval) = (TimeSpan.Zero, FirstInterval);
-                while (elapsed < (nodes.DataConnections.All(node => node.IsConnected) ? RepeatDuration : RepeatDurationWithNodeDown))
+                while (elapsed < (MustClientsReconnect(nodes) ? RepeatDurationWithReconnect : RepeatDuration))
                 {
                     await Task.Delay(interval, CancellationToken.None).ConfigureAwait(false);
                     await connection.ExecuteAsync(Publish, CancellationToken.None).ConfigureAwait(false);

@@ -15,10 +15,8 @@ hand_over_to() {
   fail_over_to "$1" || return
   [ -z "$leader" ] || poll_sentinels has_new_master
   until has_new_master || is_overtaken; do announce "$my_master" && sleep 0.2; done
-  notify_clients
+  notify_clients "$my_master"
   disconnect_clients
-  # A client ignores the notification while it reconnects.
-  for _ in $(seq $repeated_notifications); do sleep 0.2 && notify_clients; done
 }
 is_eligible() ( copies=$(survey "$1") && contains "$nodes" "$1" && [ "$(choose_successor)" = "$1" ] )
 poll_sentinels() {
@@ -32,11 +30,6 @@ is_overtaken() {
   is_master 127.0.0.1 ||
     [ -n "$(sentinels_where "master != self && view != \"none\" && (master != \"$my_master\" || view == \"changing\")")" ]
 }
-
-# Tells StackExchange.Redis to check the servers' roles. Its connection to the new master stays open, so it could otherwise take a minute
-# to notice the promotion.
-repeated_notifications=5
-notify_clients() { query "$my_master" publish __Booksleeve_MasterChanged '*' >/dev/null; }
 
 # Like a sentinel, disconnects the clients of a demoted master, so that they look for the new one.
 disconnect_clients() { for type in normal pubsub; do query_self client kill type $type >/dev/null; done; }

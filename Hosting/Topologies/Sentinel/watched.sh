@@ -106,9 +106,17 @@ monitored_master() { reports=$(ask_sentinels) && reported_master | grep -vx -- -
 # A sentinel that promoted this node announces it within a second, so give it the time to do that.
 announcement_delay=3
 
+# notify_clients MASTER: tells StackExchange.Redis to check the servers' roles. Unless a sentinel has promoted the master, clients stay
+# connected to it, and can take a minute to notice its new role. A client ignores the message while it reconnects to another server, so a
+# new master repeats it for this many seconds.
+notification_seconds=10
+notify_clients() { query "$1" publish __Booksleeve_MasterChanged '*' >/dev/null; }
+schedule_notifications() { notify_until=$(($(date +%s) + notification_seconds)); }
+
 # Decides whether a node that finds itself promoted may claim an epoch. The sentinels may have given up on it and promoted another node.
 accept_promotion() {
   predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay))
+  schedule_notifications
   is_promotion_current && predecessor_epoch=$(reported_epoch) && return
   named=$(reported_master)
   if must_yield_to "$named" && is_master "$named"; then
@@ -131,6 +139,7 @@ record_unclaimed_role() {
 
 # Tells the sentinels before this node promotes itself. If they kept naming an earlier master, that node could resume on their word.
 prepare_promotion() {
+  schedule_notifications
   reports=$(ask_sentinels) announce_at=0
   predecessor=$(reported_master) predecessor_epoch=$(reported_epoch)
   [ -z "$(sentinels_where 'view != "none" && master != self')" ] || { announce "$node" && reports=$(ask_sentinels); }
@@ -149,6 +158,8 @@ confirm_leadership() {
   fi
   ! is_closed_to_sentinels 127.0.0.1 || open_to_sentinels
   ! is_handing_over || return 0
+  # PUBLISH blocks while writes are paused.
+  if [ "$(date +%s)" -le "${notify_until:-0}" ]; then notify_clients 127.0.0.1 & fi
   for host in $(sentinels_where 'master == self && view == "healthy" && restriction != "-"'); do release_sentinel "$host"; done
   [ -z "$(sentinels_where 'restriction != "-"')" ]
 }

@@ -59,7 +59,8 @@ restart_all 'rolling restart' 2000000
 go_on 'rolling restart' 2200000
 check_writes 'rolling restart'
 
-# StackExchange.Redis subscribes to this channel on every server, and checks their roles when it receives a message.
+# StackExchange.Redis subscribes to this channel on every server, and checks their roles when it receives a message. It can miss the first
+# ones, so the new master must repeat the message after the old one has gone.
 if [ "$topology" = sentinel ]; then
   channel=__Booksleeve_MasterChanged leaving=$(master) subscribers=()
   has_subscriber() { ask "$1" pubsub numsub $channel | grep -x 1; }
@@ -69,7 +70,8 @@ if [ "$topology" = sentinel ]; then
     eventually "the subscription to $machine" has_subscriber "$machine"
   done
   end_machine "$leaving" TERM
-  eventually 'the notification of clients' grep -x message "$world/$(master)/messages"
+  has_messages() { [ "$(grep -cx message "$world/$(master)/messages")" -ge 3 ]; }
+  eventually 'the notification of clients' has_messages
   kill "${subscribers[@]}" 2>/dev/null
   start "$leaving"
   await 'clients notified' "${machines[@]}"

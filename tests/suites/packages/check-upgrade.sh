@@ -139,9 +139,10 @@ write_initial_keys() {
   done
 }
 
-# keep_writing APP EVENT: writes until a write succeeds that started after the failover, and prints the longest gap between two successes.
+# keep_writing APP EVENT: writes until three writes in a row have succeeded after the failover, and prints the longest gap between two
+# successes. One isn't enough, because a client that knows no primary sends scripts to each server in turn.
 keep_writing() {
-  local last longest=0 errors=0 first_error= count=0 is_over reply gap
+  local last longest=0 errors=0 first_error= count=0 streak=0 is_over reply gap
   last=$(now)
   while :; do
     [ -e "$work/failed-over" ] && is_over=yes || is_over=no
@@ -149,9 +150,10 @@ keep_writing() {
     if reply=$(put "$1" "$2-$count"); then
       gap=$(($(now) - last))
       last=$((last + gap)) longest=$((gap > longest ? gap : longest))
-      [ $is_over = no ] || break
+      [ $is_over = no ] || streak=$((streak + 1))
+      [ $streak -lt 3 ] || break
     else
-      errors=$((errors + 1)) first_error=${first_error:-$(head -n 2 <<<"${reply:0:200}" | tr '\n' ' ')}
+      streak=0 errors=$((errors + 1)) first_error=${first_error:-$(head -n 2 <<<"${reply:0:200}" | tr '\n' ' ')}
     fi
     if [ $(($(now) - last)) -gt $((max_outage * 1000)) ]; then
       printf 'no successful write for %s s: %s\n' $max_outage "${reply:0:500}"
