@@ -19,7 +19,7 @@ internal static class FailoverAnnouncement
     /// <summary>How long to repeat the notification if clients keep their connections. A refresh then takes milliseconds.</summary>
     private static readonly TimeSpan RepeatDuration = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long to repeat the notification if clients lose a connection. By default, a refresh waits 5 seconds for it.</summary>
+    /// <summary>How long to repeat the notification if clients must reconnect. Their default connect timeout is 5 seconds.</summary>
     private static readonly TimeSpan RepeatDurationWithReconnect = TimeSpan.FromSeconds(7);
 
     /// <summary>Publishes to the channel that tells StackExchange.Redis clients to refresh the roles of all nodes.</summary>
@@ -41,7 +41,7 @@ internal static class FailoverAnnouncement
 
     /// <summary>Determines whether a node is down, or the topology has sentinels, whose failovers always disconnect clients.</summary>
     private static bool MustClientsReconnect(AdministeredNodes nodes) =>
-        nodes.Sentinels.Count > 0 || !nodes.DataConnections.All(node => node.IsConnected);
+        !nodes.DataConnections.All(node => node.IsConnected) || nodes.Sentinels.Count > 0;
 
     private static async Task RepeatAsync(AdministeredNodes nodes, RedisEndpoint primary)
     {

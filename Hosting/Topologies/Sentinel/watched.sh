@@ -107,16 +107,16 @@ monitored_master() { reports=$(ask_sentinels) && reported_master | grep -vx -- -
 announcement_delay=3
 
 # notify_clients MASTER: tells StackExchange.Redis to check the servers' roles. Unless a sentinel has promoted the master, clients stay
-# connected to it, and can take a minute to notice its new role. A client ignores the message while it reconnects to another server, so a
-# new master repeats it for this many seconds.
-notification_seconds=10
+# connected to it, and can take a minute to notice its new role.
 notify_clients() { query "$1" publish __Booksleeve_MasterChanged '*' >/dev/null; }
-schedule_notifications() { notify_until=$(($(date +%s) + notification_seconds)); }
+
+# A client ignores the notification while it reconnects to another server, so a new master repeats it for this long.
+notification_seconds=10
+repeat_notification() { for _ in $(seq $notification_seconds); do notify_clients 127.0.0.1; sleep 1; done; }
 
 # Decides whether a node that finds itself promoted may claim an epoch. The sentinels may have given up on it and promoted another node.
 accept_promotion() {
-  predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay))
-  schedule_notifications
+  predecessor=$my_master announce_at=$(($(date +%s) + announcement_delay)) must_notify=yes
   is_promotion_current && predecessor_epoch=$(reported_epoch) && return
   named=$(reported_master)
   if must_yield_to "$named" && is_master "$named"; then
@@ -139,8 +139,7 @@ record_unclaimed_role() {
 
 # Tells the sentinels before this node promotes itself. If they kept naming an earlier master, that node could resume on their word.
 prepare_promotion() {
-  schedule_notifications
-  reports=$(ask_sentinels) announce_at=0
+  reports=$(ask_sentinels) announce_at=0 must_notify=yes
   predecessor=$(reported_master) predecessor_epoch=$(reported_epoch)
   [ -z "$(sentinels_where 'view != "none" && master != self')" ] || { announce "$node" && reports=$(ask_sentinels); }
   [ -z "$(copies_where 'name != self && master == name')$missing" ] || is_majority 'view == "none" || master == self' ||
@@ -158,8 +157,10 @@ confirm_leadership() {
   fi
   ! is_closed_to_sentinels 127.0.0.1 || open_to_sentinels
   ! is_handing_over || return 0
-  # PUBLISH blocks while writes are paused.
-  if [ "$(date +%s)" -le "${notify_until:-0}" ]; then notify_clients 127.0.0.1 & fi
+  if [ -n "${must_notify-}" ]; then
+    must_notify=
+    repeat_notification &
+  fi
   for host in $(sentinels_where 'master == self && view == "healthy" && restriction != "-"'); do release_sentinel "$host"; done
   [ -z "$(sentinels_where 'restriction != "-"')" ]
 }

@@ -47,6 +47,12 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         // Any master that was replaced is a replica by now, so it is safe to undo what an interrupted failover left behind.
         await ReplicaPriorities.RestoreAsync(nodes).ConfigureAwait(false);
         await RemoveWriteFencesAsync(cancellationToken).ConfigureAwait(false);
+        if (await GetMonitoredMasterAsync(cancellationToken).ConfigureAwait(false) is { } current && current != master)
+        {
+            master = current;
+            await FailoverAnnouncement.PublishAsync(nodes, current, cancellationToken).ConfigureAwait(false);
+        }
+
         nodes.Logger.Formed(ModeNames.Of(specification.Mode), master.ToString()!);
     }
 

@@ -60,22 +60,37 @@ go_on 'rolling restart' 2200000
 check_writes 'rolling restart'
 
 # StackExchange.Redis subscribes to this channel on every server, and checks their roles when it receives a message. It can miss the first
-# ones, so the new master must repeat the message after the old one has gone.
-if [ "$topology" = sentinel ]; then
-  channel=__Booksleeve_MasterChanged leaving=$(master) subscribers=()
-  has_subscriber() { ask "$1" pubsub numsub $channel | grep -x 1; }
+# ones, so a new master must repeat the message.
+channel=__Booksleeve_MasterChanged
+has_subscriber() { ask "$1" pubsub numsub $channel | grep -x 1; }
+has_messages() { [ "$(grep -cx message "$world/$(master)/messages")" -ge 8 ]; } 2>/dev/null
+
+# check_notification EVENT COMMAND: runs a command that stops the master $leaving and makes another server the master.
+check_notification() {
+  local machine subscribers=()
+  leaving=$(master)
   for machine in $(printf '%s\n' "${servers[@]}" | grep -vx "$leaving"); do
     "${cli[@]}" -h "$machine" subscribe $channel >"$world/$machine/messages" 2>&1 &
     subscribers+=($!)
     eventually "the subscription to $machine" has_subscriber "$machine"
   done
-  end_machine "$leaving" TERM
-  has_messages() { [ "$(grep -cx message "$world/$(master)/messages")" -ge 3 ]; }
-  eventually 'the notification of clients' has_messages
+  "$2"
+  eventually "the notification of clients after a $1" has_messages
   kill "${subscribers[@]}" 2>/dev/null
   start "$leaving"
-  await 'clients notified' "${machines[@]}"
-  check_writes 'clients notified'
+  await "$1 announced" "${machines[@]}"
+  check_writes "$1 announced"
+}
+hand_over() { end_machine "$leaving" TERM; }
+crash_and_promote() {
+  local successor
+  successor=$(printf '%s\n' "${servers[@]}" | grep -vx "$leaving" | tail -n 1)
+  end_machine "$leaving" KILL
+  on "$successor" "${script_of[$successor]}" promote >"$world/output" 2>&1 || end "the promotion failed: $(<"$world/output")"
+}
+if [ "$topology" = sentinel ]; then
+  check_notification handover hand_over
+  check_notification promotion crash_and_promote
 fi
 
 # On Kubernetes, the sentinels and the servers are updated at the same time, so a sentinel can be stopped during its own failover.

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using RedisLib.Administration;
+using RedisLib.Administration.Replication;
+using RedisLib.Modes.Sentinel;
 using StackExchange.Redis;
 using TestServers;
 
@@ -36,5 +39,25 @@ public sealed class FailoverAnnouncementTests
 
         await Eventually.Is(() => !client.GetServer($"{target}").IsReplica);
         Assert.True(await client.GetDatabase().StringSetAsync("key", "value"));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Forming_again_notifies_clients_repeatedly_if_it_finishes_a_failover()
+    {
+        // Sending this many takes longer than a client's connect timeout of 5 seconds.
+        const int ExpectedMessages = 10;
+        await using var servers = await SentinelServers.StartAsync();
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await using var administrator = new SentinelAdministrator(servers.Specification, nodes);
+        await administrator.FormAsync(CancellationToken.None);
+        var (old, successor) = (nodes.DataNodes[0], nodes.DataNodes[1]);
+        await using var client = await ConnectionMultiplexer.ConnectAsync($"{successor},configChannel=");
+        var messages = await client.GetSubscriber().SubscribeAsync(RedisChannel.Literal("__Booksleeve_MasterChanged"));
+        Assert.True(await new Handover(servers.Specification, nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
+
+        await administrator.FormAsync(CancellationToken.None);
+
+        await Eventually.Is(() => messages.TryGetCount(out var count) && count >= ExpectedMessages);
     }
 }
