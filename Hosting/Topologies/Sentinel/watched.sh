@@ -42,10 +42,18 @@ sentinels_where() {
   echo "$reports" | awk -v self="$node" "NF { master = \$2; epoch = \$3; view = \$4; restriction = \$5; if ($1) print \$1 }"
 }
 is_majority() { [ "$(count "$(sentinels_where "$1" | xargs)")" -ge "$(quorum)" ]; }
-reported_master() { echo "$reports" | awk 'NR == 1 { print $2 }'; }
 reported_epoch() { echo "$reports" | awk 'NR == 1 { print $3 + 0 }'; }
 is_failing_over() { ask_sentinels | grep -q ' changing '; }
 can_promote() { reports=$(ask_sentinels) && is_majority 1 || because 'waiting for a majority of the sentinels to respond'; }
+
+# Prints the master of the highest epoch. A sentinel that leads a failover takes the new epoch at the promotion, but names the old master
+# until the replicas follow the new one. The other sentinels of that epoch therefore come first.
+reported_master() {
+  echo "$reports" | awk '
+    NR == 1 { master = $2; epoch = $3 }
+    $3 == epoch && $4 != "changing" && $4 != "none" { master = $2; exit }
+    END { print master }'
+}
 
 # Sentinels don't select a replica with priority 0. They may have cached its priority, so it also rejects their SLAVEOF command.
 default_user_rules=-slaveof

@@ -74,6 +74,19 @@ public sealed class OutdatedSurveyScriptTests
             confirm_leadership
             """));
 
+    /// <summary>This node replaced n3. The sentinel s1 leads a failover, so it still names the master that it is replacing.</summary>
+    [Theory]
+    [InlineData("n3 5", "n1 5", true)]
+    [InlineData("n3 5", "n2 5", false)]
+    [InlineData("n2 6", "n1 5", false)]
+    public async Task A_promotion_is_current_once_the_other_sentinels_of_the_highest_epoch_name_the_node(
+        string leader, string others, bool isCurrent) =>
+        Assert.Equal(isCurrent ? "current" : "", await RunAsync($$"""
+            sentinels='s1 s2 s3' my_master=n3
+            describe_sentinel() { if [ $1 = s1 ]; then echo s1 {{leader}} changing -; else echo $1 {{others}} healthy -; fi; }
+            is_promotion_current && echo current
+            """));
+
     [Fact]
     public async Task A_master_that_is_paused_before_its_claim_does_not_get_a_later_epoch() =>
         Assert.Equal("100", await RunAsync("""
