@@ -16,7 +16,9 @@ internal static class FailoverAnnouncement
     /// <summary>The longest delay between repetitions. Repeated MOVED replies leave only a second between two refreshes.</summary>
     private static readonly TimeSpan MaxInterval = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>How long to repeat the notification if clients keep their connections. A refresh then takes milliseconds.</summary>
+    /// <summary>
+    /// How long to repeat the notification if clients keep their connections. Such clients refresh the roles within milliseconds.
+    /// </summary>
     private static readonly TimeSpan RepeatDuration = TimeSpan.FromSeconds(1);
 
     /// <summary>How long to repeat the notification if clients must reconnect. Their default connect timeout is 5 seconds.</summary>
@@ -39,7 +41,7 @@ internal static class FailoverAnnouncement
         }
     }
 
-    /// <summary>Determines whether a node is down, or the topology has sentinels, whose failovers always disconnect clients.</summary>
+    /// <summary>Determines whether clients have to reconnect. They do if a node is down, and after every Sentinel failover.</summary>
     private static bool MustClientsReconnect(AdministeredNodes nodes) =>
         !nodes.DataConnections.All(node => node.IsConnected) || nodes.Sentinels.Count > 0;
 

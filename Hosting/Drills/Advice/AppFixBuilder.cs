@@ -35,7 +35,7 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
 
     private bool IsActive => app.Profile.Features.HasFlag(AppFeatures.Resilience);
 
-    /// <summary>Returns the fix, or null if there is nothing to say about the app.</summary>
+    /// <summary>Returns the fix, or null if there is no code to suggest and no limit to report.</summary>
     /// <param name="waits">The Redis calls that this app makes for the affected requests.</param>
     public AppFix? Build(IEnumerable<Dependency> waits)
     {
@@ -90,7 +90,7 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
     /// <summary>Returns the options of the resilience package for the keys of HybridCache and IDistributedCache.</summary>
     private List<string> GetOptions(Dependency[] waits)
     {
-        // Reading a tag needs no declaration.
+        // The resilience package handles reads of tags without a declared prefix, so only the removal of a tag needs one.
         var undeclared = waits.Where(one => one.IsInvalidation || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
             .Where(key => !RequestDependencies.IsDeclared(app.Profile, key)).ToList();
         var found = undeclared.Select(key => key.IsTag ? prefixes.FindForTag(key, app.Keys) : prefixes.Find(key))
@@ -131,7 +131,8 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
             return null;
         }
 
-        // FusionCache also writes after a hit, to refresh an entry. Its own tag entries are normally missing.
+        // A write after a hit doesn't indicate state, because FusionCache refreshes entries that way. Its own tag entries (__fc:) are
+        // skipped, because they usually don't exist.
         var state = app.Keys.Where(key => key.Library != RedisLibrary.Session && !key.Name.Contains("__fc:"))
             .Where(key => prefixes.LooksLikeState(key) || key is { IsMissed: true, IsFilled: false }).ToList();
         if (state.Count > 0)

@@ -5,8 +5,9 @@ namespace RedisTopologies.Hosting.Drills.Advice;
 
 /// <summary>Finds the key prefixes for which the drill has evidence that they hold only a cache.</summary>
 /// <remarks>
-/// The evidence is that a GET request reads a key, and that the app fills the key after a miss and writes it at no other time. A revoked
-/// token isn't filled, a one-time code is written without a miss, and an idempotency key belongs to a request that isn't a GET.
+/// A key counts as a cache entry if a GET request reads it, and the app writes it only after a miss. This excludes common kinds of state.
+/// For example, an app doesn't write a revocation after a miss, it writes a one-time code without a miss, and it reads an idempotency key
+/// in a request that isn't a GET.
 /// </remarks>
 /// <param name="keys">The keys of all apps, because one app can update the keys that another fills.</param>
 /// <param name="dependencies">The dependencies of all requests, including those that no fault has affected.</param>
@@ -27,15 +28,15 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
     private static partial Regex WordBoundary { get; }
 
     /// <summary>
-    /// Matches a key whose first identifier names an owner, as in <c>shop:*:product</c> and <c>shop:user:*:profile</c>. Its prefix would
-    /// also match all other data of that owner.
+    /// Matches a key whose first variable segment identifies a user or a tenant, as in <c>shop:*:product</c> and
+    /// <c>shop:user:*:profile</c>. The prefix of such a key would also match all other data of the users or tenants.
     /// </summary>
     [GeneratedRegex(
         @"^(v\d:)?[^: ]*:?[^: ]*\*[^: ]*:|(user|tenant|account|customer|client|org)s?\W?\*.|:v\*:",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
     private static partial Regex OwnedKey { get; }
 
-    /// <summary>Matches a segment with a space, which is a value rather than a name.</summary>
+    /// <summary>Matches a key segment that contains a space. Such a segment is treated as a variable value, such as a title.</summary>
     [GeneratedRegex("[^:]* [^:]*", RegexOptions.NonBacktracking)]
     private static partial Regex Phrase { get; }
 
@@ -59,7 +60,7 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
     public string? Find(KeyUse key) => keys.Where(filled => IsEvidenceFor(filled, key)).Select(GetPrefix)
         .FirstOrDefault(prefix => GetKeys(prefix).All(IsCache));
 
-    /// <summary>Returns the prefix to declare for a HybridCache tag, or null if the tag might be on state.</summary>
+    /// <summary>Returns the prefix to declare for a HybridCache tag, or null if a tagged entry might hold state.</summary>
     /// <param name="tag">The tag.</param>
     /// <param name="own">The keys of the app that removes the tag. The drill doesn't know which of them have it.</param>
     public string? FindForTag(KeyUse tag, IEnumerable<KeyUse> own)
@@ -70,7 +71,9 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
             : null;
     }
 
-    /// <summary>Determines whether a key's name, or a write by a request other than a GET, suggests that it's state.</summary>
+    /// <summary>
+    /// Determines whether a key appears to hold state, because of its name or because a request other than a GET writes it.
+    /// </summary>
     public bool LooksLikeState(KeyUse key) =>
         IsStateName(key.Name) || dependencies.Any(one => one.Key == key && one.IsInvalidation && !one.Command.Signal.IsDeletion);
 

@@ -3,12 +3,15 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Advice;
 
-/// <summary>Says what each affected request waited for, and how to reduce the impact.</summary>
+/// <summary>Describes what each affected request waited for, and how to reduce the impact.</summary>
 /// <param name="Requests">A sentence for each affected request, starting with the worst.</param>
 /// <param name="Fixes">The fix for each app that has one. The app to change can be one that the affected app calls.</param>
 internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyList<AppFix> Fixes)
 {
-    /// <summary>The longest recovery from silence to expect with the resilience package. It may not improve on a faster one.</summary>
+    /// <summary>
+    /// The longest time that the resilience package is expected to need to replace an unresponsive connection. The package might not help
+    /// an app that already recovers faster.
+    /// </summary>
     private const int MaxSilenceSeconds = 15;
 
     public static ImpactAdvice None { get; } = new([], []);
@@ -54,7 +57,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
             : null,
     };
 
-    /// <summary>Determines whether only the fault explains an impact. Any other finding has its own fix.</summary>
+    /// <summary>Determines whether a result has no finding other than an exceeded budget. Other findings have their own fixes.</summary>
     private static bool IsDueToFault(DrillResult result) => result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
 
     /// <summary>Holds the impact on one request in all scenarios that affected it.</summary>

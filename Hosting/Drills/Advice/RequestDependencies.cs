@@ -35,7 +35,7 @@ internal static partial class RequestDependencies
         from dependency in Find(sender, command)
         select dependency;
 
-    /// <summary>Determines whether the app has declared a dependency disposable in the resilience package.</summary>
+    /// <summary>Determines whether the resilience package is configured to bypass a dependency when Redis fails.</summary>
     public static bool FailsOpen(AppProfile app, Dependency dependency) => app.Features.HasFlag(AppFeatures.Resilience) && dependency switch
     {
         { Library: RedisLibrary.OutputCache } => true,

@@ -61,10 +61,10 @@ public sealed record DrillRequestImpact
     /// <summary>Gets the individual requests, including some from before the fault and after the recovery.</summary>
     public IReadOnlyList<DrillRequestPoint> Points { get; init; } = [];
 
-    /// <summary>Gets the number of requests that the app's own rate limit prevented.</summary>
+    /// <summary>Gets the number of requests that were rejected or skipped because of the app's own rate limit.</summary>
     internal int RateLimited { get; init; }
 
-    /// <summary>Gets the number of times that an earlier step of its journey kept the request from being sent.</summary>
+    /// <summary>Gets the number of times that the request was skipped because an earlier step of its journey failed.</summary>
     internal int NotSent { get; init; }
 }
 

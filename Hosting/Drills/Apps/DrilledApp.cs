@@ -145,7 +145,7 @@ internal sealed partial class DrilledApp(IResource? resource, bool usesRedis)
 
     public void OnLogged(string line)
     {
-        // Until the drill has stopped the app, the log is that of earlier runs, whose settings may have changed.
+        // Ignore settings until the drill has stopped the app once. Earlier log lines come from previous runs and can be outdated.
         var text = line.AsSpan(0, Math.Min(line.Length, MaxLineLength));
         if (!_stopped.IsEmpty && _settings.Count < MaxSettings && Setting.IsMatch(text) && Setting.Match(line).Groups is var groups)
         {

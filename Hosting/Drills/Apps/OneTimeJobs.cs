@@ -51,7 +51,7 @@ internal sealed partial class OneTimeJobs(RunningTopology topology, DrillOptions
         }
     }
 
-    /// <summary>Returns another resource's wait for a job to complete, or null if there is none.</summary>
+    /// <summary>Returns the annotation that makes a resource wait for a job to complete, or null if no resource waits for it.</summary>
     public static WaitAnnotation? FindWait(IEnumerable<IResource> resources, IResource job) =>
         resources.SelectMany(GetWaits).FirstOrDefault(wait => wait.Resource == job);
 

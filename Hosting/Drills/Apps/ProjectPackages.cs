@@ -14,7 +14,10 @@ internal static class ProjectPackages
         && (text.Contains($"\"{package}/", StringComparison.OrdinalIgnoreCase)
             || text.Contains($"Include=\"{package}", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Returns the name of a project's cache with a memory tier, or null. FusionCache can stand in for HybridCache.</summary>
+    /// <summary>
+    /// Returns the name of the two-tier cache library that a project uses, or null if it uses none. FusionCache is checked first, because
+    /// it can serve as the implementation of HybridCache.
+    /// </summary>
     public static string? FindLocalCache(IResource resource) => Has(resource, "ZiggyCreatures.FusionCache") ? "FusionCache"
         : Has(resource, "Microsoft.Extensions.Caching.Hybrid") ? "HybridCache"
         : null;

@@ -90,8 +90,8 @@ internal sealed class Baseline
     public bool WatchesWrites => Work.Keys.Any(signal => signal.IsStored);
 
     /// <summary>
-    /// Gets the subscriptions of the SignalR hubs that have no user and publish nothing regularly. If Redis is down at startup, such a hub
-    /// subscribes when its first user connects.
+    /// Gets the subscriptions of the SignalR hubs that have no connected client and don't publish regularly. If Redis is down at startup,
+    /// such a hub subscribes only when its first client connects.
     /// </summary>
     public IEnumerable<Signal> OnDemand =>
         from groups in Subscriptions.Keys

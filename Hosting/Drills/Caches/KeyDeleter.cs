@@ -43,7 +43,7 @@ internal sealed class KeyDeleter(IReadOnlyList<string> patterns, DrillServers se
             keys.Add(key);
         }
 
-        // If a scenario has made the server fail, the keys are deleted after their next use.
+        // Errors are ignored, because a scenario might have made the server fail. The keys are deleted after their next use.
         foreach (var database in keys.GroupBy(one => one.Database, one => one.Key))
         {
             var command = RedisCommand.Create("EVAL", [Script, database.Count(), .. database, database.Key]);

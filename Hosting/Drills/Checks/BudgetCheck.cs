@@ -40,11 +40,14 @@ internal static class BudgetCheck
 
     private static CheckResult Fail(string subject, string text) => CheckResult.Harm(subject, text, Exceeded, "exceeded its budget");
 
-    /// <summary>Determines whether the results that were left out could have exceeded the error budget, or are the majority.</summary>
+    /// <summary>
+    /// Determines whether too many requests were excluded to verify a budget. That's the case if they outnumber the measured requests, or
+    /// if they would exceed the error budget had they all failed.
+    /// </summary>
     private static bool IsTooMany(int leftOut, DrillRequestImpact request, double? maxErrors) =>
         leftOut > request.Sent || leftOut > maxErrors * (leftOut + request.Sent);
 
-    /// <summary>Returns the reason that too few requests met the fault to verify a budget, or null if enough did.</summary>
+    /// <summary>Returns the reason that a budget can't be verified, or null if enough requests were measured during the fault.</summary>
     private static string? FindObstacle(DrillRequestImpact request, DrillImpact impact, double? maxErrors) => request switch
     {
         _ when IsTooMany(request.RateLimited, request, maxErrors) => "the app's own rate limit rejected too many requests",

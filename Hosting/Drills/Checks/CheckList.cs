@@ -3,7 +3,10 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 /// <summary>Lists the checks. Each is a pure function that returns one result for each subject that it examines.</summary>
 internal static class CheckList
 {
-    /// <summary>Gets the checks that decide whether an app has recovered. The first of related failures determines the cause.</summary>
+    /// <summary>
+    /// Gets the checks that determine whether an app has recovered. If related checks fail, the first one in this list determines the
+    /// cause.
+    /// </summary>
     public static IReadOnlyList<Func<Trial, IEnumerable<CheckResult>>> Recovery { get; } =
     [
         ExitCheck.Run,
@@ -25,7 +28,10 @@ internal static class CheckList
         LostKeyCheck.Run,
     ];
 
-    /// <summary>Gets the checks of what users saw. They run after a trial, because its impact lasts until the recovery.</summary>
+    /// <summary>
+    /// Gets the checks that evaluate the impact on users. They run after a trial, because the impact is measured until the app has
+    /// recovered.
+    /// </summary>
     public static IReadOnlyList<Func<Trial, DrillImpact, DrillOptions, IEnumerable<CheckResult>>> Impact { get; } =
     [
         BudgetCheck.Run,

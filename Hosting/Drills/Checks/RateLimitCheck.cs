@@ -20,8 +20,9 @@ internal static class RateLimitCheck
             + "an impact. Raise the limit for the drill.");
 
     /// <summary>
-    /// Returns a function that determines whether the app's own limit rejected a request. A limiter that's stored in Redis can also
-    /// reject requests because of the fault: it waits for Redis first, rejects all of them while the fault lasts, or never stops.
+    /// Returns a function that determines whether the app's own rate limit rejected a request. A rate limiter that uses Redis can also
+    /// return 429 because of the fault. A rejection is attributed to the fault if the request first waited for Redis, if all requests are
+    /// rejected while the fault lasts, or if the rejections never stop.
     /// </summary>
     public static Func<RequestResult, bool> FindOwn(Trial trial, string label)
     {

@@ -18,7 +18,8 @@ internal static class ReplicaCheck
             return [];
         }
 
-        // An app that rarely publishes may still use the replica, unless a later message has gone to the primary.
+        // A pause in publishing doesn't prove that the app has left the replica. It has left once it has no connection to the replica, or
+        // has published a later message to the primary.
         var hasMoved = trial.Last.Connections.OnReplica == 0
             || trial.App.GetPeriod(times[^1], trial.Now).Signals.Any(signal => signal is { Kind: SignalKind.Write, IsStored: false });
         return [trial.CheckEvents("publishing", text, KnownCauses.StaysOnReplica(trial.App.Profile), times, canRecur: !hasMoved)];

@@ -25,7 +25,7 @@ internal static class SessionCheck
             $"{sender.Name} returned successful responses while its {Failure}. Users can see an empty cart, or lose a "
             + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.");
 
-    /// <summary>Determines whether a request succeeded while no command of this kind did.</summary>
+    /// <summary>Determines whether a request succeeded although the specified command never succeeded during the request.</summary>
     private static bool Lacks(AppTimeline sender, Signal signal, RequestResult result) =>
         result.IsSuccess && !sender.GetPeriod(result.Start, result.End + Margin).Has(signal);
 }

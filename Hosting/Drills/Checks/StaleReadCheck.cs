@@ -2,10 +2,13 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Checks;
 
-/// <summary>Checks that journeys read nothing stale after a fault. One read is enough, because the next write hides the problem.</summary>
+/// <summary>
+/// Checks that journeys don't read stale data after a fault. A single stale read fails the check, because the next write replaces the stale
+/// value.
+/// </summary>
 internal static class StaleReadCheck
 {
-    // After data loss, a missing value says nothing about the app.
+    // Scenarios that lose data are skipped, because the app isn't responsible for a value that Redis has lost.
     public static IEnumerable<CheckResult> Run(Trial trial) =>
         from label in trial.Baseline.Requests.Keys
         where !trial.Phase.LosesData && trial.Baseline.Runs.All(run => Count(run, label) == 0)

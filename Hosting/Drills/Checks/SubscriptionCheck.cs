@@ -15,7 +15,7 @@ internal static class SubscriptionCheck
 
     public static bool IsAnyLost(Trial trial) => CheckLost(trial).Any(result => result.Status == CheckStatus.Fail);
 
-    /// <summary>Returns the subscriptions that a restarted app has had no reason to make yet.</summary>
+    /// <summary>Returns the subscriptions that a restarted app makes only on first use, and that can therefore be missing.</summary>
     private static IEnumerable<Signal> GetUnused(Trial trial) => trial.Phase.RestartsApps ? trial.Baseline.OnDemand : [];
 
     private static IEnumerable<CheckResult> WarnOfUnused(Trial trial) =>

@@ -48,7 +48,7 @@ internal sealed class Trial(DrillTimeline timeline, AppTimeline app, Baseline ba
     /// <remarks>The window grows, so that a lasting failure can't pass because of a few lucky seconds.</remarks>
     public double GetWindow(double resumed) => Math.Min(now - resumed, Math.Max(timeline.SettleTime, (now - resumed) / 2));
 
-    /// <summary>Checks that an event no longer recurs, given the times of the samples after the fault in which it occurred.</summary>
+    /// <summary>Checks that an event has stopped occurring. <paramref name="times"/> lists its occurrences after the fault.</summary>
     /// <remarks>If <paramref name="canRecur"/> is true, the event must be absent for all of <see cref="DoubtTime"/>.</remarks>
     public CheckResult CheckEvents(string subject, string text, DrillCause? cause, IReadOnlyList<double> times, bool canRecur = false)
     {

@@ -42,7 +42,7 @@ internal sealed class DrillConsole(TextWriter output, TextWriter errors, int wid
         Write(errors, $"Error: {(cause is DistributedApplicationException ? cause.Message : details)}");
     }
 
-    /// <summary>Prints a report, either in short or in full. The summary is last, where the user looks first.</summary>
+    /// <summary>Prints the short or the full report. The summary comes last, so that it stays visible in the terminal.</summary>
     public void WriteReport(DrillReport report, bool isFull) => Write(isFull
         ? string.Join('\n', ["", .. ReportGrid.Write(report, width), "", ReportText.WriteDetails(report), "", report.Summary])
         : new ReportScreen(report, width).Write());

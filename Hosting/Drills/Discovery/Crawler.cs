@@ -10,8 +10,9 @@ internal sealed class Crawler(Site site, TimeProvider time)
     private const int MaxSuggestions = 50;
 
     /// <summary>
-    /// The timeouts of requests. Aspire's proxy holds the first one while the app starts. OpenAPI documents, the home page, and retries
-    /// may meet a cold app. Other URLs have less time, because the response of an event stream never ends.
+    /// The request timeouts. <c>First</c> is the longest, because Aspire's proxy holds the first request while the app starts. <c>Cold</c>
+    /// applies to OpenAPI documents, the home page, and retries, which can reach an app that hasn't warmed up. <c>Other</c> is short,
+    /// because any other URL might be an event stream that never ends.
     /// </summary>
     private static readonly (TimeSpan First, TimeSpan Cold, TimeSpan Other) Timeout =
         (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(8));

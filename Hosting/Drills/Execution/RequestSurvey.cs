@@ -72,7 +72,10 @@ internal sealed class RequestSurvey(DrillSession session)
         await LimitAsync(limit => MeasureDiscoveredAsync(sightings, limit), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Corrects the listed requests that used Redis only before they were measured. The recorder mustn't be running.</summary>
+    /// <summary>
+    /// Updates the measurements of listed requests that used Redis only on their first call. Call this method only while the recorder is
+    /// stopped.
+    /// </summary>
     /// <remarks>Listed requests are sent from the start, so their first calls have already filled any memory tier.</remarks>
     public void AddFirstCalls()
     {
@@ -130,7 +133,8 @@ internal sealed class RequestSurvey(DrillSession session)
         List<Sighting> sightings = [];
         await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
 
-        // An API operation may be an event stream that never ends, so it's repeated only if it used Redis, or if no other URL did.
+        // An API operation that didn't respond might be an event stream that never ends. Retry it only if it used Redis, or if no other URL
+        // used Redis.
         var unanswered = sightings
             .Where(one => one.Visit.Status is null && (one.Visit.Route is null || one.Commands.Length > 0 || !HasFound(sightings)))
             .OrderBy(one => one.Commands.Length == 0).Take(MaxRepeated).ToList();
@@ -154,7 +158,8 @@ internal sealed class RequestSurvey(DrillSession session)
             var (visit, usage) = await _meter.ObserveAsync(app, () => crawler.VisitNextAsync(cancellationToken)).ConfigureAwait(false);
             spent += new[] { Time.GetElapsedTime(start), MaxCharge }.Min();
 
-            // An attempt that timed out may have filled a memory tier, so its commands count too.
+            // Include the commands of earlier attempts. One that timed out might have filled an in-memory cache, so that the retry doesn't
+            // use Redis.
             var commands = sightings.Where(one => one.App == app && one.Visit.Target == visit?.Target).SelectMany(one => one.Commands)
                 .Union(usage.Commands.Keys).ToList();
             if (visit is not null && (visit.Status is null || commands.Count > 0))

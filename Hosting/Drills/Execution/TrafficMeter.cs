@@ -78,7 +78,9 @@ internal sealed class TrafficMeter(DrillSession session)
         }
     }
 
-    /// <summary>Returns the apps that can serve a request to an app. One that doesn't use Redis may call any of them.</summary>
+    /// <summary>
+    /// Returns an app and the apps that it might call. An app that doesn't use Redis is assumed to call all of the others.
+    /// </summary>
     public DrilledApp[] GetCalled(DrilledApp app) =>
         [.. session.Apps.Where(other => other == app || !app.UsesRedis || app.DependsOn(other))];
 

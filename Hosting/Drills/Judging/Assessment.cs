@@ -35,13 +35,13 @@ internal sealed record Assessment
 
     public IReadOnlyList<CheckResult> Results { get; private init; }
 
-    /// <summary>Gets what users saw, or null if <see cref="WithImpact"/> hasn't measured it.</summary>
+    /// <summary>Gets the impact on users, or null if <see cref="WithImpact"/> hasn't measured it.</summary>
     public DrillImpact? Impact { get; private init; }
 
-    /// <summary>Gets the failures that keep the app from recovering.</summary>
+    /// <summary>Gets the results of the recovery checks that have failed.</summary>
     public IReadOnlyList<CheckResult> Failures { get; }
 
-    /// <summary>Gets the undecided results that keep the app from recovering.</summary>
+    /// <summary>Gets the results of the recovery checks that have neither passed nor failed yet.</summary>
     public IReadOnlyList<CheckResult> Doubts { get; }
 
     /// <summary>Gets the time at which the app recovered, or null if it hasn't behaved normally for long enough.</summary>
@@ -64,7 +64,10 @@ internal sealed record Assessment
 
     public bool Fails(string subject) => Results.Any(result => result.Status == CheckStatus.Fail && result.Subject == subject);
 
-    /// <summary>Adds the impact and the results of its checks. They can't be cached, because a request can outlast its trial.</summary>
+    /// <summary>
+    /// Returns a copy that includes the impact and the results of the impact checks. Don't cache the copy, because a request can complete
+    /// after its trial has ended.
+    /// </summary>
     public Assessment WithImpact(DrillOptions options)
     {
         var impact = Impacts.Measure(this);

@@ -19,7 +19,7 @@ internal enum Support
     Contradicted,
 }
 
-/// <summary>Holds a problem, the trial that shows it best, and its support.</summary>
+/// <summary>Holds a problem, the trial that shows it most clearly, and how well the evidence supports it.</summary>
 internal sealed record Occurrence(Assessment Assessment, Problem Problem, Support Support);
 
 /// <summary>Weighs an app's problem against its other trials and its control runs. One run can confirm several problems.</summary>
@@ -33,7 +33,10 @@ internal sealed class Corroboration(Judge judge, AppTimeline app)
 
     private double LongestHealthyRun => _controls.Concat(_trials.Where(trial => trial.HasRecovered)).Max(run => app.GetAge(run.Trial.Now));
 
-    /// <summary>Returns each problem in a scenario's tries once. A shorter second try can show fewer failures, or another cause.</summary>
+    /// <summary>
+    /// Returns the distinct problems from all attempts at a scenario. The second attempt is shorter, so it can show the same problem with
+    /// fewer failures or a different cause.
+    /// </summary>
     public Occurrence[] Weigh(Assessment[] tries)
     {
         var all = tries.SelectMany(FindProblems, (one, problem) => new Occurrence(one, problem, GetSupport(problem))).ToArray();
@@ -56,7 +59,10 @@ internal sealed class Corroboration(Judge judge, AppTimeline app)
     public bool NeedsRepetition(Assessment[] tries, Occurrence[] problems) => tries is [var only]
         && (IsUndecided(only) || problems.Any(one => one.Support != Support.Contradicted && !IsReproduced(one.Problem)));
 
-    /// <summary>Returns the seconds for which the app must run without a fault to settle a scenario, or null if it needn't.</summary>
+    /// <summary>
+    /// Returns the duration, in seconds, of the control run that a scenario needs for a verdict, or null if it needs none. A control run is
+    /// a run without a fault.
+    /// </summary>
     public double? GetControlAge(Assessment[] tries, Occurrence[] problems)
     {
         var ages =
@@ -71,7 +77,10 @@ internal sealed class Corroboration(Judge judge, AppTimeline app)
     private static IReadOnlyList<CheckResult> GetEffects(Problem problem) =>
         problem.Failures.Where(failure => failure.Role == FailureRole.Symptom).ToArray() is [_, ..] symptoms ? symptoms : problem.Failures;
 
-    /// <summary>Returns a trial's problems. If something else explains why the app didn't recover, only an exit or harm counts.</summary>
+    /// <summary>
+    /// Returns a trial's problems. If the fault might not be why the app didn't recover, only an exit of the app and harm to users
+    /// are returned.
+    /// </summary>
     private IEnumerable<Problem> FindProblems(Assessment one) => Obstacles.FindForFailure(judge, one) is null
         ? one.Problems
         : one.Problems.Where(problem => problem.IsHarm || (problem.IsExit && one.Trial.Baseline.IsRunning));

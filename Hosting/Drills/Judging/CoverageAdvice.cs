@@ -62,7 +62,9 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             $"{(Obstacle is null ? "To cover more" : index == 0 ? "Next step" : "Also")}: {step}"));
     }
 
-    /// <summary>Returns the step in a sentence that <see cref="Describe"/> has returned, or null if it describes something else.</summary>
+    /// <summary>
+    /// Extracts the suggested next step from a sentence that <see cref="Describe"/> returned, or returns null if the sentence has none.
+    /// </summary>
     public static string? FindStep(string sentence) => sentence.Split(": ", 2) is ["To cover more" or "Next step", var step] ? step : null;
 
     private string? DescribeGap(AppTimeline app)
@@ -165,7 +167,7 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
     /// <summary>Returns the patterns of the keys that requests find or fill, but don't write regularly.</summary>
     private IEnumerable<string> GetCacheKeys(AppTimeline app)
     {
-        // A memory tier hides all reads but the first, and discovery can miss that one.
+        // With an in-memory cache, only the first read reaches Redis, and discovery can miss that read.
         var hasLocalCache = facts.LocalCaches.GetValueOrDefault(app.Name) is not null;
         var used = facts.Requests.Where(one => one.Kind >= (hasLocalCache ? ReachKind.Once : ReachKind.Reads))
             .SelectMany(one => one.Signals).Where(one => one.App == app.Name).Select(one => one.Signal)

@@ -51,7 +51,9 @@ internal static class Impacts
         };
     }
 
-    /// <summary>Measures a request without the results that the app's own rate limit or its warm-up explains.</summary>
+    /// <summary>
+    /// Measures the impact on a request, excluding rejections by the app's own rate limit and slow responses during warm-up.
+    /// </summary>
     private static DrillRequestImpact Measure(Trial trial, string label, RequestBaseline normal, double end)
     {
         var all = trial.App.Requests[label];
@@ -101,8 +103,8 @@ internal static class Impacts
     }
 
     /// <summary>
-    /// Returns the first requests of a restarted app that were only about as slow as after a start with a healthy Redis. The app must
-    /// then have become fast while Redis was still down, because it may otherwise have been waiting for Redis.
+    /// Returns the requests that were slow only because a restarted app was warming up. They must be about as slow as after a start with a
+    /// healthy Redis. The app must also have become fast while Redis was still down, which shows that it wasn't waiting for Redis.
     /// </summary>
     private static IEnumerable<RequestResult> GetWarmUp(Trial trial, string label, RequestBaseline normal)
     {
@@ -168,7 +170,7 @@ internal static class Impacts
         }
     }
 
-    /// <summary>Describes the requests that didn't meet the fault.</summary>
+    /// <summary>Describes the requests whose impact wasn't measured because they were delayed, skipped, or rate limited.</summary>
     private static IEnumerable<string> DescribeUnmeasured(DrillRequestImpact one) => new (int Count, string Text)[]
     {
         (one.HeldUp, $"earlier steps held up {one.HeldUp} of {Units.Count(one.Sent, "request")} until the fault had ended"),

@@ -77,7 +77,7 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
 
     private DrillOutcome GetOutcome(string scenario, Occurrence[] reported, bool isOpen, bool hasDoubts)
     {
-        // Accepting the cause of an exit doesn't accept the lack of a verdict after the restart.
+        // If the user has accepted only the cause of an exit, the result is still inconclusive when the restarted app has no verdict.
         var areOnlyCausesAccepted = !options.IsAccepted(app.Name, scenario, cause: null)
             && reported.All(one => options.IsAccepted(app.Name, scenario, one.Problem.Cause.Id));
         return reported switch
@@ -90,7 +90,9 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
         };
     }
 
-    /// <summary>Determines whether the app's own requests fail, in which case it may be idle only because it's broken.</summary>
+    /// <summary>
+    /// Determines whether the app's requests fail even without a fault. Such an app might send no Redis commands only because it's broken.
+    /// </summary>
     private bool MayBeBroken(Assessment one) => one.Trial.Baseline.FailingRequests.Count > 0 || app.HasOnlyErrors;
 
     private string? FindGap(Assessment one) => Obstacles.FindGap(judge, app, one.Trial.Phase.Traits, options, one.Trial.Baseline);
@@ -109,7 +111,9 @@ internal sealed class Verdicts(Judge judge, DrillOptions options, AppTimeline ap
         return verdict with { Result = result with { Findings = findings, IsAccepted = isAccepted } };
     }
 
-    /// <summary>Returns the reasons that a trial has no verdict. A later try settles a doubt that may be chance.</summary>
+    /// <summary>
+    /// Returns the reasons that a trial has no verdict. A result that might be random is ignored unless this is the last attempt.
+    /// </summary>
     private string[] GetDoubts(Assessment one, bool isLast) => one switch
     {
         _ when Obstacles.FindForFailure(judge, one) is { } obstacle => [obstacle, .. Finding.List(one, one.Failures)],

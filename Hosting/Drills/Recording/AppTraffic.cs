@@ -185,7 +185,7 @@ internal readonly record struct TrafficTotals(long Calls = 0, long RoundTrips = 
 /// <summary>Represents a signal that is being recorded.</summary>
 /// <param name="Index">The index of the signal in the timeline.</param>
 /// <param name="Signal">The signal.</param>
-/// <param name="ForAllKeys">The activity of the same command on any key, or null if this is that activity.</param>
+/// <param name="ForAllKeys">The combined activity of this command on all keys, or null if this instance is the combined activity.</param>
 internal sealed record Activity(int Index, Signal Signal, Activity? ForAllKeys)
 {
     public string Description { get; } = Signal.ToString();

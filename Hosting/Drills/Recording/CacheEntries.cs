@@ -5,11 +5,14 @@ using RedisTopologies.Hosting.Network.Protocol;
 
 namespace RedisTopologies.Hosting.Drills.Recording;
 
-/// <summary>Follows a sample of an app's <c>IDistributedCache</c> keys, to learn which of them it fills after a miss.</summary>
-/// <remarks>Whole keys stay in memory. Only their patterns reach the timeline. Callers must hold the traffic's lock.</remarks>
+/// <summary>Tracks a sample of an app's <c>IDistributedCache</c> keys, to find out which of them the app writes after a miss.</summary>
+/// <remarks>
+/// Complete keys are held only in memory, and the timeline stores only their patterns. Callers must hold the lock of the app's
+/// <see cref="AppTraffic"/>.
+/// </remarks>
 internal sealed partial class CacheEntries
 {
-    /// <summary>The maximum number of keys that are followed, in total and for one pattern.</summary>
+    /// <summary>The maximum number of tracked keys, in total and for one pattern.</summary>
     private static readonly (int Total, int PerPattern) MaxKeys = (1000, 32);
 
     private const int MaxKeyBytes = 1024;
@@ -28,11 +31,14 @@ internal sealed partial class CacheEntries
     /// <summary>Gets or sets a value indicating whether a fault has begun. From then on, a write can follow a read that failed.</summary>
     public bool HasFault { get; set; }
 
-    /// <summary>Matches a single short token, such as a flag, a number, or a code. It's more likely state than loaded data.</summary>
+    /// <summary>
+    /// Matches a value that is a single short token, such as a flag, a number, or a code. Such a value is more likely to be state than
+    /// cached data.
+    /// </summary>
     [GeneratedRegex("""^"?[\w+/=.:-]{0,64}"?$""", RegexOptions.NonBacktracking)]
     private static partial Regex Placeholder { get; }
 
-    /// <summary>Records a command of Microsoft's Redis cache. For a read, returns the entry that needs the reply.</summary>
+    /// <summary>Records a command of Microsoft's Redis cache. For a read, returns the entry to update when the reply arrives.</summary>
     public Entry? OnRequest(string command, string pattern, RespStrings arguments)
     {
         var key = arguments.Next();
@@ -94,7 +100,8 @@ internal sealed partial class CacheEntries
 
     private static bool HasData(ReadOnlySpan<byte> value)
     {
-        // A length below 128 takes one byte. A longer payload isn't a placeholder.
+        // Extract the payload of a HybridCache entry if its length is below 128, and so is encoded in one byte. A longer payload can't be a
+        // placeholder.
         if (IsHybrid(value) && value[HybridLayout.Length] is < 128 and var length && length + HybridLayout.Trailer < value.Length)
         {
             value = value[^(length + HybridLayout.Trailer)..^HybridLayout.Trailer];

@@ -12,7 +12,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
 {
     public const int MaxLines = 40;
 
-    /// <summary>The number of affected requests that take precedence over the details of findings.</summary>
+    /// <summary>The number of affected requests that are shown in preference to the details of findings when space is limited.</summary>
     private const int MinRequests = 3;
 
     private readonly List<Part> _parts = [];
@@ -35,7 +35,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
             Add("requests", index < MinRequests ? Priority.Highest : Priority.Low, [.. heading, .. Wrap(request)]);
         }
 
-        // The fixes explain an exceeded budget.
+        // Omit an exceeded budget if there is a fix, because the fix already explains it.
         var causes = report.Causes.Where(cause => cause.Id != BudgetCheck.Exceeded.Id || report.Advice.Fixes.Count == 0);
         foreach (var cause in causes)
         {
@@ -58,7 +58,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
         HashSet<Part> shown = [];
         foreach (var part in _parts.OrderBy(part => part.Priority))
         {
-            // The terminal wraps the lines that must stay whole, such as the path.
+            // A line that can't be broken, such as a path, can take several rows in the terminal.
             if (part.Priority == Priority.Required || Render([.. shown, part]).Sum(line => 1 + ((line.Length - 1) / width)) <= MaxLines)
             {
                 shown.Add(part);
@@ -118,7 +118,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
 
         if (report.Advice.Fixes.Any(fix => fix.Code is not null))
         {
-            // A budget can't be met while a request still depends on Redis.
+            // Suggest a budget only if the fixes cover every dependency. A request that still depends on Redis would exceed it.
             var scenarios = report.Results.Where(one => one is { Findings.Count: > 0, IsAccepted: false }).Select(one => one.Scenario)
                 .Union([DrillScenario.Outage.Name, DrillScenario.SlowRedis.Name]);
             var needsBudget = !report.HasBudget && report.Advice.Fixes.All(fix => fix.Limits.Count == 0);

@@ -143,7 +143,7 @@ internal sealed class DrillServers(RunningTopology topology)
         (await Controller.QueryAsync(server, command, CommandTimeout, cancellationToken).ConfigureAwait(false)).Reply;
 
     /// <summary>Makes a persistent server send its data at once. Adding the setting to its file would restart the server.</summary>
-    /// <remarks>If the server rejects the command, each copy takes five seconds longer.</remarks>
+    /// <remarks>If the server rejects the command, each full synchronization takes five seconds longer.</remarks>
     private Task<RespValue?> SkipSyncDelayAsync(CancellationToken cancellationToken) =>
         TryExecuteAsync(Plan.DataNodes[0].Name, RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0"), cancellationToken);
 

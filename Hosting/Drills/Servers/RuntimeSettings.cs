@@ -16,7 +16,7 @@ internal sealed record RuntimeSettings(Dictionary<string, string> Settings, stri
         }
         catch (RedisServerException)
         {
-            // The commands are disabled, so an app can't change these either.
+            // The server has disabled these commands, so an app can't change the settings or the users, and there is nothing to restore.
             return new([], []);
         }
     }

@@ -42,7 +42,7 @@ internal sealed record QueueLevel(string Queue, QueueMeasure Measure, long Value
 /// <param name="Silent">The number of unresponsive connections that the app still holds.</param>
 /// <param name="SilentSubscribers">The number of those that have a subscription.</param>
 /// <param name="OnReplica">The number of open connections to a primary that has been demoted.</param>
-/// <param name="ReplicaPublishes">The number of messages that were published on those since the previous sample.</param>
+/// <param name="ReplicaPublishes">The number of messages that were published to a demoted primary since the previous sample.</param>
 internal readonly record struct ConnectionCounts(
     int Open, int Opened = 0, int Silent = 0, int SilentSubscribers = 0, int OnReplica = 0, int ReplicaPublishes = 0);
 

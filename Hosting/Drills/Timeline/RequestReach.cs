@@ -24,7 +24,7 @@ internal sealed record RequestReach(string App, string Label, ReachKind Kind)
     /// <summary>Gets the status of a request that fails.</summary>
     public string? Status { get; init; }
 
-    /// <summary>Gets its typical Redis traffic, or null if it didn't succeed.</summary>
+    /// <summary>Gets the typical Redis traffic of the request, or null if the request didn't succeed.</summary>
     public DrillRequestCost? Cost { get; init; }
 
     /// <summary>Gets the commands that it causes, each with the name of the app that sends it.</summary>

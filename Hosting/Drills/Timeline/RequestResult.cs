@@ -27,10 +27,10 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
     /// <summary>The start of the status of a request that needs the result of an earlier one.</summary>
     public const string Skipped = "isn't sent, because ";
 
-    /// <summary>The end of a status that's caused by another request, to which the app didn't respond.</summary>
+    /// <summary>The suffix of a status that indicates that an earlier request received no response.</summary>
     public const string NoResponse = "gets no response";
 
-    /// <summary>The end of a status that's caused by another request, which a rate limit rejected.</summary>
+    /// <summary>The suffix of a status that indicates that a rate limit rejected an earlier request.</summary>
     public const string RateLimited = "returns 429";
 
     /// <summary>Gets the seconds after <see cref="Start"/> for which the request waited for earlier steps of its journey.</summary>
@@ -48,7 +48,9 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
 
     internal bool LacksSession => Status is NeedsLogin || Mentions(SignedOut) || Mentions(CannotSignIn);
 
-    /// <summary>Gets a value indicating whether the app responded. For a request that wasn't sent, the earlier step decides.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the app responded. For a skipped request, the value is that of the earlier step that failed.
+    /// </summary>
     internal bool IsResponse =>
         HasStatusCode || Status is Completed or Stale or LacksText || ((LacksSession || IsSkipped) && !Mentions(NoResponse));
 

@@ -14,8 +14,8 @@ internal static class Machine
     private static readonly TimeSpan RuntimeProbeTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// The timeout for looking up an image in a registry. On timeout, the image is treated as available, because the lookup sends dozens of
-    /// requests for an image with many platforms, and a slow registry can still deliver it.
+    /// The timeout for looking up an image in a registry. A lookup can send dozens of requests, so a timeout doesn't mean that the image is
+    /// unavailable. The container engine still tries to pull it.
     /// </summary>
     private static readonly TimeSpan RegistryProbeTimeout = TimeSpan.FromSeconds(5);
 

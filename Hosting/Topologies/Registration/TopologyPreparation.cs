@@ -108,7 +108,9 @@ internal sealed class TopologyPreparation(
         return plan;
     }
 
-    /// <summary>Prints a fallback from containers and a persistent lifetime, because <c>--drill</c> hides the log.</summary>
+    /// <summary>
+    /// Prints a notice if a topology can't use containers or its servers are persistent. The log isn't visible with <c>--drill</c>.
+    /// </summary>
     private void AnnounceToDrill(TopologyPlan[] plans)
     {
         if (console is null)

@@ -46,8 +46,8 @@ reported_epoch() { echo "$reports" | awk 'NR == 1 { print $3 + 0 }'; }
 is_failing_over() { ask_sentinels | grep -q ' changing '; }
 can_promote() { reports=$(ask_sentinels) && is_majority 1 || because 'waiting for a majority of the sentinels to respond'; }
 
-# Prints the master of the highest epoch. A sentinel that leads a failover takes the new epoch at the promotion, but names the old master
-# until the replicas follow the new one. The other sentinels of that epoch therefore come first.
+# Prints the master that the sentinels report for the highest configuration epoch. The sentinel that leads a failover reports the new epoch
+# with the old master until it has reconfigured the replicas, so another sentinel's report for the same epoch takes precedence.
 reported_master() {
   echo "$reports" | awk '
     NR == 1 { master = $2; epoch = $3 }
@@ -118,7 +118,7 @@ announcement_delay=3
 # connected to it, and can take a minute to notice its new role.
 notify_clients() { query "$1" publish __Booksleeve_MasterChanged '*' >/dev/null; }
 
-# A client ignores the notification while it reconnects to another server, so a new master repeats it for this long.
+# How long a new master repeats the notification. A client ignores it while the client is reconnecting to another server.
 notification_seconds=10
 repeat_notification() { for _ in $(seq $notification_seconds); do notify_clients 127.0.0.1; sleep 1; done; }
 

@@ -58,7 +58,7 @@ public sealed class ImpactTests
         Assert.False(drill.Result.Impact!.IsAffected);
         Message.Names(Assert.Single(drill.Report.Warnings), "GET /", "429", "left out");
 
-        // The fault might have caused the rejections, so they can't count toward a budget either way.
+        // The fault might have caused the rejections, so the drill can't tell whether the budget was met.
         drill.Options.MaxErrors = 0;
         Assert.Equal(from < 0 ? DrillOutcome.Inconclusive : DrillOutcome.Passed, drill.Result.Outcome);
     }

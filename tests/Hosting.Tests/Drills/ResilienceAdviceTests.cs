@@ -58,7 +58,10 @@ public sealed class ResilienceAdviceTests
         Assert.StartsWith("Users waited up to 1.5 s, in 1 scenario.", report.Summary, StringComparison.Ordinal);
     }
 
-    /// <summary>A key that starts with + is filled after a miss, one with ! is also updated, and any other is only read.</summary>
+    /// <summary>
+    /// The first character of a key describes its use. <c>+</c> marks a key that the app writes after a miss, and <c>!</c> marks one that
+    /// it also writes at other times. The app only reads the other keys.
+    /// </summary>
     [Theory]
     [InlineData("product:", "+product:*")]
     [InlineData("v1:product-", "+v1:product-*")]

@@ -74,17 +74,28 @@ public sealed class OutdatedSurveyScriptTests
             confirm_leadership
             """));
 
-    /// <summary>This node replaced n3. The sentinel s1 leads a failover, so it still names the master that it is replacing.</summary>
+    /// <summary>
+    /// Tests that a promoted node (n1) finds the current master while the sentinels disagree. Sentinel s1 is leading a failover and still
+    /// reports the previous master. Each report consists of a master's name and its configuration epoch.
+    /// </summary>
     [Theory]
     [InlineData("n3 5", "n1 5", true)]
     [InlineData("n3 5", "n2 5", false)]
     [InlineData("n2 6", "n1 5", false)]
     public async Task A_promotion_is_current_once_the_other_sentinels_of_the_highest_epoch_name_the_node(
-        string leader, string others, bool isCurrent) =>
+        string leaderReport, string otherReports, bool isCurrent) =>
         Assert.Equal(isCurrent ? "current" : "", await RunAsync($$"""
             sentinels='s1 s2 s3' my_master=n3
-            describe_sentinel() { if [ $1 = s1 ]; then echo s1 {{leader}} changing -; else echo $1 {{others}} healthy -; fi; }
+            describe_sentinel() { if [ $1 = s1 ]; then echo s1 {{leaderReport}} changing -; else echo $1 {{otherReports}} healthy -; fi; }
             is_promotion_current && echo current
+            """));
+
+    [Fact]
+    public async Task A_sentinel_without_a_master_does_not_hide_the_master_that_the_others_report() =>
+        Assert.Equal("n3", await RunAsync("""
+            sentinels='s1 s2 s3'
+            describe_sentinel() { if [ $1 = s1 ]; then echo s1 - 0 none -; else echo $1 n3 0 healthy -; fi; }
+            monitored_master
             """));
 
     [Fact]

@@ -29,7 +29,7 @@ app.MapGet("/me", async () =>
     args.Contains("hybrid") ? await GetOrCreateAsync("shop:a:1", "false") : await cache.GetStringAsync("shop:a:1") ?? "false");
 app.MapPost("/logout", () => SetAsync("shop:a:2", """{ "reason": "Signed out" }"""));
 
-// One-time codes: one that's created on first use, and one that's replaced each time.
+// One-time codes. /pin creates its code on first use, and /link replaces its code on every request.
 app.MapGet("/pin", () => GetOrCreateAsync("shop:b:1", RandomNumberGenerator.GetString("KQXZ2379", 6)));
 app.MapGet("/link", async () =>
 {

@@ -24,7 +24,8 @@ public sealed class TcpProxy : IAsyncDisposable
     private Trigger? _trigger;
     private int _accepted;
 
-    // Connections are numbered from 1 as they're accepted. Those up to these numbers lose their requests or their replies.
+    // Connections are numbered from 1 in the order in which they're accepted. Each field holds the number of the last connection whose
+    // requests or replies are dropped.
     private volatile int _dropsRequestsThrough;
     private volatile int _dropsRepliesThrough;
 

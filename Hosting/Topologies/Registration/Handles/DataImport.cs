@@ -171,7 +171,7 @@ internal sealed class DataImport(TopologyPlan plan, DataMount source, ContainerI
 
     private ContainerVolume Volume(string name) => new(name, image);
 
-    /// <summary>Creates the error for a source that is known to have been used.</summary>
+    /// <summary>Creates the error for a data source that the resource is known to have used before it became a topology.</summary>
     private DistributedApplicationException CreateError(string reason) =>
         new($"{plan.Name} used {source} before it became a topology. {reason} {SkipAdvice}");
 }

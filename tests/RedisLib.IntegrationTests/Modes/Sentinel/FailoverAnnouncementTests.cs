@@ -8,8 +8,8 @@ using TestServers;
 namespace RedisLib.IntegrationTests.Modes.Sentinel;
 
 /// <summary>
-/// Uses the version of StackExchange.Redis that Microsoft's cache package brings in. It doesn't check the role of a replica when the
-/// sentinels announce its promotion.
+/// Tests that clients are notified of a Sentinel failover. The tests use the version of StackExchange.Redis that Microsoft's cache package
+/// depends on, which doesn't check a replica's role when the sentinels announce its promotion.
 /// </summary>
 public sealed class FailoverAnnouncementTests
 {
@@ -45,7 +45,7 @@ public sealed class FailoverAnnouncementTests
     [Trait("Duration", "Long")]
     public async Task Forming_again_notifies_clients_repeatedly_if_it_finishes_a_failover()
     {
-        // Sending this many takes longer than a client's connect timeout of 5 seconds.
+        // Ten messages span more than a client's connect timeout of 5 seconds, so a reconnecting client receives at least one.
         const int ExpectedMessages = 10;
         await using var servers = await SentinelServers.StartAsync();
         await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);

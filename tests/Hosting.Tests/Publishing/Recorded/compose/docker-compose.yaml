@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "139740b3"
+      redis-topologies.script: ce905016
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
