@@ -305,11 +305,22 @@ public sealed class DashboardTests(SharedRun run)
         return (trace, JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
     }
 
-    private static Task<string> MasterAsync(DashboardPage dashboard) => FindNodeByRoleAsync(dashboard, SentinelDataNodes, "master");
+    private static Task<string> MasterAsync(DashboardPage dashboard) => WaitForRoleAsync(dashboard, SentinelDataNodes, "master");
 
-    private static Task<string> LeaderAsync(DashboardPage dashboard) => FindNodeByRoleAsync(dashboard, RaftNodes, "leader");
+    private static Task<string> LeaderAsync(DashboardPage dashboard) => WaitForRoleAsync(dashboard, RaftNodes, "leader");
 
-    private static async Task<string> FindNodeByRoleAsync(DashboardPage dashboard, IEnumerable<string> nodes, string role)
+    /// <summary>
+    /// Waits until the dashboard shows a node with a role, and returns its name. During a failover, the old primary's row can be updated
+    /// before the new primary's row.
+    /// </summary>
+    private static async Task<string> WaitForRoleAsync(DashboardPage dashboard, IEnumerable<string> nodes, string role)
+    {
+        string? found = null;
+        await Eventually.Is(async () => (found = await FindNodeByRoleAsync(dashboard, nodes, role)) is not null);
+        return found!;
+    }
+
+    private static async Task<string?> FindNodeByRoleAsync(DashboardPage dashboard, IEnumerable<string> nodes, string role)
     {
         foreach (var node in nodes)
         {
@@ -319,6 +330,6 @@ public sealed class DashboardTests(SharedRun run)
             }
         }
 
-        throw new InvalidOperationException($"The dashboard shows no node with the {role} role.");
+        return null;
     }
 }
