@@ -3,8 +3,8 @@
 set -euo pipefail
 . "$(dirname "$0")/common.sh"
 
-# Version 0.6.0, the last release that has no tag.
-untagged_release=292c042a
+# Version 0.7.0, the last release that has no tag.
+untagged_release=f6f23510
 
 release=$(git describe --tags --abbrev=0 --match 'v[0-9]*' --exclude '*-*' HEAD^ 2>/dev/null) || release=$untagged_release
 git cat-file -e "$release^{commit}" 2>/dev/null || fail "This clone doesn't have the latest release. Run 'git fetch --unshallow --tags'."
