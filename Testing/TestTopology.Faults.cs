@@ -10,7 +10,7 @@ public sealed partial class TestTopology
 
     /// <inheritdoc cref="DrillRunner.RunAsync" path="/*[not(@name='services' or @name='name')]"/>
     public Task<DrillReport> DrillAsync(Action<DrillOptions>? configure = null, CancellationToken cancellationToken = default) =>
-        DrillRunner.RunAsync(_application.Application.Services, Name, configure, cancellationToken);
+        DrillRunner.RunAsync(_application.Application.Services, Name, configure + (drill => drill.IsInTest = true), cancellationToken);
 
     /// <inheritdoc cref="FaultRunner.InjectAsync"/>
     public Task<FaultScope> InjectAsync(Fault fault, CancellationToken cancellationToken = default) =>

@@ -19,6 +19,7 @@ namespace RedisTopologies.Hosting.Drills;
 /// <param name="NoLocalCache">Whether to disable the apps' in-memory cache tiers: <c>true</c> or <c>false</c>.</param>
 /// <param name="Baseline">The duration of the baseline, such as <c>30s</c>.</param>
 /// <param name="Jobs">The names of resources that run once.</param>
+/// <param name="Yes">Whether to allow everything without a question: <c>true</c> or <c>false</c>.</param>
 internal sealed record DrillArguments(
     string? Scenarios = null,
     string? Requests = null,
@@ -31,7 +32,8 @@ internal sealed record DrillArguments(
     string? DeleteKeys = null,
     string? NoLocalCache = null,
     string? Baseline = null,
-    string? Jobs = null)
+    string? Jobs = null,
+    string? Yes = null)
 {
     /// <summary>The maximum length of each list.</summary>
     public const int MaxLength = 4000;
@@ -51,12 +53,13 @@ internal sealed record DrillArguments(
         new("env", "Environment", "The environment that provides the variables of the .http files.", "dev"),
         new("delete-keys", "Keys to delete", "Patterns of cache keys to delete from the drill's copy, separated by commas.", "product:*"),
         new("no-local-cache", "Disable local caches", "Turns off the in-memory tier of HybridCache and FusionCache during the drill."),
+        new("yes", "Allow everything", "Sends discovered requests, repeats queued jobs, and causes cache misses without asking."),
     ];
 
     /// <summary>Creates the arguments from a function that returns the value of each input by name, or null if it has none.</summary>
     public static DrillArguments Read(Func<string, string?> get) => new(
         get("scenarios"), get("requests"), get("accept"), get("max-errors"), get("max-latency"), get("outage"),
-        get("discover"), get("env"), get("delete-keys"), get("no-local-cache"), get("baseline"), get("jobs"));
+        get("discover"), get("env"), get("delete-keys"), get("no-local-cache"), get("baseline"), get("jobs"), get("yes"));
 
     /// <summary>Parses the arguments and applies them to the specified options.</summary>
     /// <exception cref="DistributedApplicationException">An argument is invalid.</exception>
@@ -82,6 +85,7 @@ internal sealed record DrillArguments(
         Apply("baseline", Baseline, "a time from 3s to 10m, such as 30s", text => options.Baseline = ParseTime(text));
         Apply("discover", Discover, "true or false", text => options.Discover = bool.Parse(text));
         Apply("no-local-cache", NoLocalCache, "true or false", text => options.DisableLocalCache = bool.Parse(text));
+        Apply("yes", Yes, "true or false", text => options.IsConfirmed = bool.Parse(text));
         options.HttpEnvironment = string.IsNullOrWhiteSpace(Env) ? options.HttpEnvironment : Env.Trim();
     }
 

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Confirming;
 using RedisTopologies.Hosting.Drills.Execution;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Requests;
@@ -48,21 +50,19 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
 
     /// <summary>Starts a drill.</summary>
     /// <param name="configure">Changes the options after the AppHost's own callbacks have run, or null.</param>
+    /// <param name="prompt">Asks the user what the drill may do, or null if no user can answer.</param>
     /// <param name="logger">Receives the progress.</param>
     /// <param name="cancellationToken">A token to cancel the drill.</param>
     /// <returns>A task for the report. It completes after the apps have been restored, even if the drill is canceled.</returns>
     /// <exception cref="DistributedApplicationException">The options are invalid, or a drill can't start now.</exception>
-    public async Task<Task<DrillReport>> StartAsync(Action<DrillOptions>? configure, ILogger logger, CancellationToken cancellationToken)
+    public async Task<Task<DrillReport>> StartAsync(
+        Action<DrillOptions>? configure, DrillPrompt? prompt, ILogger logger, CancellationToken cancellationToken)
     {
         topology.Services.Leases.ThrowIfBusy(Operation.Drill, topology.Name);
         var options = new DrillOptions();
         topology.Resource.Annotations.OfType<DrillAnnotation>().ToList().ForEach(annotation => annotation.Configure(options));
         configure?.Invoke(options);
-        if (Obstacle is { } obstacle)
-        {
-            throw new DistributedApplicationException(obstacle);
-        }
-
+        ThrowIfUnavailable();
         var wasDebugging = IdeLimits.IsDebugging(topology.Services.Configuration);
         List<string> warnings = wasDebugging ? [IdeLimits.DebuggerWarning] : [];
         Comparison?.ShareRequests(options, warnings.Add);
@@ -70,8 +70,9 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             topology, options, appHostDirectory, text => HostingLog.DrillProgress(logger, text), warnings.Add, cancellationToken)
             .ConfigureAwait(false);
         await IdeLimits.CheckProcessIdsAsync(topology.Services, apps, warnings.Add, cancellationToken).ConfigureAwait(false);
+        var confirmation = await ConfirmAsync(options, apps, prompt, logger, cancellationToken).ConfigureAwait(false);
         var progress = new ProgressProperty(topology.Services.Notifications, topology.Resource, ProgressName, "Drill");
-        var drill = new Drill(topology, options, apps, text =>
+        var drill = new Drill(topology, options, apps, confirmation, text =>
         {
             HostingLog.DrillProgress(logger, text);
             progress.Report(text);
@@ -106,6 +107,40 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
 
     /// <summary>Cancels the running drill, without waiting for the apps to be restored. Returns false if there is none.</summary>
     public bool Cancel() => IsRunning && (_canceled.TrySetResult() || IsRunning);
+
+    private void ThrowIfUnavailable()
+    {
+        if (Obstacle is { } obstacle)
+        {
+            throw new DistributedApplicationException(obstacle);
+        }
+    }
+
+    private async Task<DrillConfirmation> ConfirmAsync(
+        DrillOptions options, IReadOnlyList<DrilledApp> apps, DrillPrompt? prompt, ILogger logger, CancellationToken cancellationToken)
+    {
+        Drill.Validate(topology.Plan, options);
+        var path = Path.GetFullPath(options.AnswerFile ?? $"{topology.Name}.drill.json", appHostDirectory);
+        var confirmation = new DrillConfirmation(topology, options, apps, path);
+
+        // A user is asked only once, so the question includes the requests even if the baseline may turn out not to need them.
+        var discovers = options.DiscoversFirst || (prompt is not null && options is { Discover: null, HasTraffic: false });
+        try
+        {
+            await confirmation.ConfirmAsync(discovers, prompt, text => HostingLog.DrillProgress(logger, text), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (RedisException failure)
+        {
+            var reason = topology.Controller.ReplaceAddresses(failure.Message);
+            throw new DistributedApplicationException($"The drill couldn't search {topology.Name} for queued jobs: {reason}", failure);
+        }
+
+        // The topology may have changed while the user read the question.
+        ThrowIfUnavailable();
+        options.DisableLocalCache |= confirmation is { AllowsCacheMisses: true, HasLocalCache: true };
+        return confirmation;
+    }
 
     private async Task<DrillReport> RunUntilCanceledAsync(Drill drill, CancellationToken cancellationToken)
     {

@@ -127,6 +127,7 @@ internal sealed class CaseRunner(Arguments arguments, SemaphoreSlim slots, strin
             options.Scenarios = [.. drill.Scenarios.Select(Arguments.GetScenario)];
             options.RecoveryTimeout = arguments.Timeout ?? options.RecoveryTimeout;
             options.ReportDirectory = directory;
+            options.IsConfirmed = true;
             foreach (var request in drill.App.Requests ?? [])
             {
                 options.AddRequest($"app{index}", request);

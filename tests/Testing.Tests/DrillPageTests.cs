@@ -13,13 +13,14 @@ public sealed class DrillPageTests
     public async Task The_live_page_fills_in_a_drill_and_the_saved_report_shows_the_same_finding_and_chart()
     {
         using var reports = new TemporaryDirectory();
+        var answer = Path.Combine(reports.Path, "cache.drill.json");
         await using var application = await TestApplication.StartAsync(builder =>
         {
             builder.Configuration["RedisLivePage:Enabled"] = "true";
             var cache = builder.AddRedis("cache").WithFaultInjection().WithDrill(drill =>
             {
                 (drill.Baseline, drill.RecoveryTimeout) = (TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(14));
-                drill.ReportDirectory = reports.Path;
+                (drill.ReportDirectory, drill.AnswerFile) = (reports.Path, answer);
             });
             builder.AddProject<Projects.Orders>("api").WithHttpEndpoint().WithReference(cache).WaitFor(cache);
         });
@@ -59,6 +60,16 @@ public sealed class DrillPageTests
         await page.GetByLabel("Max latency").FillAsync("<b>soon</b>");
         await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
         await Expect(page.Locator("#drill-error")).ToContainTextAsync("<b>soon</b>");
+
+        // Discovery needs a confirmation.
+        await page.GetByLabel("Max latency").ClearAsync();
+        await page.GetByLabel("Discover").CheckAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
+        await page.GetByLabel("Vary the GET requests").UncheckAsync();
+        await browser.AssertNoErrorsOrViolationsAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Save and run drill" }).ClickAsync();
+        await Expect(page.Locator("#drill-run")).ToContainTextAsync("Cancel drill", patiently);
+        Assert.Matches("\"cacheMisses\": false[^$]*\"discardChanges\": true", await File.ReadAllTextAsync(answer));
 
         async Task AssertFindingAsync()
         {

@@ -66,7 +66,8 @@ internal static class DrillCommands
         try
         {
             var arguments = DrillArguments.Read(Get);
-            var running = await slot.StartAsync(arguments.ApplyTo, context.Logger, context.CancellationToken).ConfigureAwait(false);
+            var prompt = DashboardPrompt.Create(context.Services);
+            var running = await slot.StartAsync(arguments.ApplyTo, prompt, context.Logger, context.CancellationToken).ConfigureAwait(false);
             var report = await running.ConfigureAwait(false);
 
             // The Aspire CLI prints the message only if the command fails.

@@ -69,7 +69,9 @@ internal sealed class LivePageApi : IAsyncDisposable
             _experiments.Start(await ReadAsync<ExperimentPlan>(context).ConfigureAwait(false), _stopping.Token),
         ("DELETE", ["", "api", "experiment"]) => _experiments.Cancel(),
         ("POST", ["", "api", "drills", var name]) =>
-            await _drills.StartAsync(name, await ReadAsync<DrillArguments>(context).ConfigureAwait(false)).ConfigureAwait(false),
+            await _drills.StartAsync(name, new(await ReadAsync<DrillArguments>(context).ConfigureAwait(false))).ConfigureAwait(false),
+        ("POST", ["", "api", "drills", var name, "answer"]) =>
+            await _drills.StartAsync(name, await ReadAsync<PageAnswer>(context).ConfigureAwait(false)).ConfigureAwait(false),
         ("DELETE", ["", "api", "drills", var name]) => _drills.Cancel(name),
         ("GET", ["", "api", "resources", var resource, "commands"]) => _commands.List(resource),
 

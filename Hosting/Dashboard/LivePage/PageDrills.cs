@@ -1,6 +1,9 @@
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Drills;
+using RedisTopologies.Hosting.Drills.Confirming;
 
 namespace RedisTopologies.Hosting.Dashboard.LivePage;
 
@@ -16,6 +19,12 @@ internal sealed record DrillView(
     /// <summary>Gets the address of the last drill's trace in the dashboard, or null if there is none or a drill is running.</summary>
     public string? TraceUrl { get; init; }
 }
+
+/// <summary>Holds the user's answer to a drill's question.</summary>
+/// <param name="Arguments">The arguments of the drill.</param>
+/// <param name="Question">The ID of the question that the user saw.</param>
+/// <param name="Allowed">The indexes of the allowed actions.</param>
+internal sealed record PageAnswer(DrillArguments? Arguments, string? Question = null, int[]? Allowed = null);
 
 /// <summary>Starts, cancels and shows drills. A drill continues when the page is closed, like one that a command has started.</summary>
 internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
@@ -33,26 +42,44 @@ internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
            },
     ];
 
-    public async Task<ApiResponse> StartAsync(string name, DrillArguments arguments)
+    /// <summary>Starts a drill, or responds with its question if the request doesn't answer that exact question.</summary>
+    public async Task<ApiResponse> StartAsync(string name, PageAnswer answer)
     {
         if (Find(name) is not { } slot)
         {
             return NotFound(name);
         }
 
+        DrillQuestion? unanswered = null;
         try
         {
             var logger = slot.Topology.Services.ResourceLoggers.GetLogger(slot.Topology.Resource);
-            _ = await slot.StartAsync(arguments.ApplyTo, logger, CancellationToken.None).ConfigureAwait(false);
+            _ = await slot.StartAsync((answer.Arguments ?? new()).ApplyTo, AskAsync, logger, CancellationToken.None).ConfigureAwait(false);
             return ApiResponse.Ok(new { });
+        }
+        catch (OperationCanceledException) when (unanswered is not null)
+        {
+            return ApiResponse.Ok(new { Question = new { Id = GetId(unanswered), unanswered.Actions, unanswered.Warning } });
         }
         catch (DistributedApplicationException failure)
         {
             return ApiResponse.Error(StatusCodes.Status409Conflict, failure.Message);
         }
+
+        Task<IReadOnlySet<int>?> AskAsync(DrillQuestion question, CancellationToken cancellationToken)
+        {
+            unanswered = GetId(question) == answer.Question ? null : question;
+            return unanswered is null
+                ? Task.FromResult<IReadOnlySet<int>?>(answer.Allowed?.ToHashSet())
+                : throw new OperationCanceledException();
+        }
     }
 
     public ApiResponse Cancel(string name) => Find(name) is { } slot ? ApiResponse.Ok(new { WasRunning = slot.Cancel() }) : NotFound(name);
+
+    /// <summary>Returns a hash of the actions. It omits their descriptions, because the length of a queue keeps changing.</summary>
+    private static string GetId(DrillQuestion question) => Convert.ToHexString(
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', question.Actions.Select(action => $"{action.Kind} {action.Name}")))));
 
     private static ApiResponse NotFound(string name) =>
         ApiResponse.Error(StatusCodes.Status404NotFound, $"There is no topology named '{name}'.");

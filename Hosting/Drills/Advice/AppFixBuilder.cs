@@ -22,7 +22,11 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
 
     private readonly List<string> _notes = [];
     private readonly List<string> _limits = [];
+    private readonly List<string> _candidates = [];
     private bool _needsTopology;
+
+    /// <summary>Gets a value indicating whether Redis already runs in a topology that fails over.</summary>
+    public bool FailsOver { get; init; }
 
     /// <summary>Gets a value indicating whether the app's health check failed during a fault.</summary>
     public bool IsUnhealthy { get; init; }
@@ -35,6 +39,8 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
 
     private bool IsActive => app.Profile.Features.HasFlag(AppFeatures.Resilience);
 
+    private string[] InstanceNameNote => app.Profile.GetSetting("InstanceName").Any() ? [] : ["Remove any InstanceName from the prefixes."];
+
     /// <summary>Returns the fix, or null if there is no code to suggest and no limit to report.</summary>
     /// <param name="waits">The Redis calls that this app makes for the affected requests.</param>
     public AppFix? Build(IEnumerable<Dependency> waits)
@@ -42,8 +48,10 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         var byLibrary = waits.ToLookup(one => one.Library);
         AddLimits(byLibrary);
         var (steps, code) = ResilienceFix.AppliesTo(app.Profile) ? GetCode(byLibrary) : ([], null);
-        string[] topology = _needsTopology ? [Topology] : [];
-        return code is null && _limits.Count == 0 ? null : new(app.Name, steps, code, [.. _limits, .. topology]);
+        string[] topology = _needsTopology && !FailsOver ? [Topology] : [];
+        return code is null && _limits.Count + _candidates.Count == 0
+            ? null
+            : new(app.Name, steps, code, [.. _limits, .. topology]) { Candidates = _candidates };
     }
 
     private (string[] Steps, string? Code) GetCode(ILookup<RedisLibrary, Dependency> byLibrary)
@@ -74,6 +82,8 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         return parts is [null, null] ? ([], null) : ([.. steps.OfType<string>()], string.Join('\n', parts.OfType<string>()));
     }
 
+    private static string WritePrefix(string prefix) => $"CacheKeyPrefixes.Add(\"{prefix}\")";
+
     private static string WriteCall(List<string> options) => options switch
     {
         [] => $"{ResilienceFix.Call};",
@@ -93,20 +103,22 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         // The resilience package handles reads of tags without a declared prefix, so only the removal of a tag needs one.
         var undeclared = waits.Where(one => one.IsInvalidation || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
             .Where(key => !RequestDependencies.IsDeclared(app.Profile, key)).ToList();
-        var found = undeclared.Select(key => key.IsTag ? prefixes.FindForTag(key, app.Keys) : prefixes.Find(key))
-            .OfType<string>().Distinct().ToList();
+        var evidence = undeclared.ToDictionary(key => key, key => key.IsTag ? prefixes.EvaluateTag(key, app.Keys) : prefixes.Evaluate(key));
+        var supported = evidence.Values.Where(one => one.Support == PrefixSupport.Supported).Distinct().ToList();
+        var found = supported.Select(one => one.Prefix).Distinct().ToList();
         bool IsCovered(KeyUse key) => RequestDependencies.IsDeclared(app.Profile, key)
             || found.Exists(prefix => key.NameOrTag.StartsWith(prefix, StringComparison.Ordinal));
         List<string> options =
         [
             .. found.Where(prefix => !found.Exists(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal)))
-                .Order(StringComparer.Ordinal).Select(prefix => $"CacheKeyPrefixes.Add(\"{prefix}\")"),
+                .Order(StringComparer.Ordinal).Select(WritePrefix),
         ];
         if (options.Count > 0)
         {
             _notes.Add("The app filled the keys in this code after a miss. Confirm that it can load all such keys again, and that none "
                 + "records a payment, a sign-out, or other state.");
-            _notes.AddRange(app.Profile.GetSetting("InstanceName").Any() ? [] : ["Remove any InstanceName from the prefixes."]);
+            _notes.AddRange(supported.Where(one => one.Reason is not null).Select(one => $"For \"{one.Prefix}\", {one.Reason}."));
+            _notes.AddRange(InstanceNameNote);
         }
 
         if (waits.Any(one => one.IsInvalidation && IsCovered(one.Key!)) && !RequestDependencies.DefersInvalidations(app.Profile))
@@ -115,13 +127,31 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
             _notes.Add("A deferred invalidation is lost if the app crashes during the outage, so give each entry an expiration.");
         }
 
-        if (undeclared.FindAll(key => !IsCovered(key)) is [_, ..] unproven)
+        AddUnproven(undeclared.Where(key => !IsCovered(key)).ToLookup(key => evidence[key], prefixes.GetShape));
+        return options;
+    }
+
+    /// <summary>Says why the code omits each group of keys, and prints the line for those that only the user can judge.</summary>
+    private void AddUnproven(ILookup<PrefixCandidate, string> shapes)
+    {
+        foreach (var keys in shapes.Where(one => one.Key.Support == PrefixSupport.Doubtful).DistinctBy(one => one.Key.Prefix))
         {
-            AddStore($"Requests need {List(unproven.Select(prefixes.GetShape))}, and the drill has no evidence that those keys are only a "
-                + "cache. Declare them only if a false miss is harmless. If Redis is their store, no line of code keeps the app up.");
+            string[] sentences =
+            [
+                $"Requests need {List(keys)}, which may be a cache, but {keys.Key.Reason}.",
+                .. IsActive ? [] : new[] { ResilienceFix.GetSetup(app.Profile) },
+                .. InstanceNameNote,
+                "If the app can load every key with this prefix again, add this line after CreateBuilder:",
+            ];
+            _candidates.Add($"{string.Join(' ', sentences)}\n\n{WriteCall([WritePrefix(keys.Key.Prefix)])}");
         }
 
-        return options;
+        var state = shapes.Where(one => one.Key.Support == PrefixSupport.None).GroupBy(one => one.Key.Reason)
+            .Select(same => $"Requests need {List(same.SelectMany(keys => keys))}, but {same.Key}.").ToList();
+        if (state.Count > 0)
+        {
+            AddStore($"{string.Join(' ', state)} If Redis is their store, no line of code keeps the app up.");
+        }
     }
 
     private string? GetFusionCacheCode(Dependency[] waits)

@@ -41,6 +41,7 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
             let own = results.FindAll(result => result.Resource == app.Name && IsDueToFault(result))
             select new AppFixBuilder(app, prefixes)
             {
+                FailsOver = timeline.FailsOver,
                 IsUnhealthy = own.Exists(result => result.Impact!.Health is { IsAffected: true }),
                 IsSlowToReconnect = own.Find(one => one.Scenario == DrillScenario.SilentConnections.Name)?.Seconds > MaxSilenceSeconds,
                 FailsOnMiss = fixable.Exists(one => one.App == app.Name && one is { UsesRedis: true, Waits: [], Failed: > 0 }),
@@ -90,9 +91,17 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 /// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
 internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
 {
-    public string Text => string.Join(' ', [$"In {App}:", .. Steps, .. Limits]);
+    /// <summary>Gets a paragraph for each prefix that only the user can judge. Each ends with a blank line and its code.</summary>
+    public IReadOnlyList<string> Candidates { get; init; } = [];
 
-    /// <summary>Gets the steps with a blank line and the code, if there is any, followed by each limit.</summary>
-    public IEnumerable<string> Paragraphs =>
-        (Code is null ? Limits : Limits.Prepend($"{string.Join(' ', Steps)}\n\n{Code}")).Select(text => $"In {App}: {text}");
+    public bool HasCode => Code is not null || Candidates.Count > 0;
+
+    /// <summary>Gets the steps, the candidates, and the limits, each on one line.</summary>
+    public IEnumerable<string> Sentences => [.. Steps, .. Candidates.Select(text => text.Replace("\n\n", " ")), .. Limits];
+
+    public string Text => string.Join(' ', Sentences.Prepend($"In {App}:"));
+
+    /// <summary>Gets the steps with a blank line and the code, if there is any, followed by each candidate and limit.</summary>
+    public IEnumerable<string> Paragraphs => (Code is null ? Candidates : Candidates.Prepend($"{string.Join(' ', Steps)}\n\n{Code}"))
+        .Concat(Limits).Select(text => $"In {App}: {text}");
 }

@@ -61,9 +61,21 @@ public sealed class DrillOptions
     /// <summary>
     /// Gets or sets a value indicating whether the drill looks for GET requests that reach Redis, in the apps' links and OpenAPI documents.
     /// With the default, <see langword="null"/>, it does so if it has nothing to watch. If you give it no traffic, it also does so with
-    /// <c>--drill</c>, or if the apps only hold subscriptions.
+    /// <c>--drill</c>, or if the apps only hold subscriptions. The requests are sent only after you have confirmed them.
     /// </summary>
     public bool? Discover { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value indicating whether the drill may do everything that <see cref="AnswerFile"/> doesn't deny, without asking.
+    /// It can then send any GET request that it discovers, cause cache misses, run queued jobs again, and discard changes to Redis.
+    /// </summary>
+    public bool IsConfirmed { get; set; }
+
+    /// <summary>
+    /// Gets or sets the path of the file that saves what the drill may do. A relative path starts from the AppHost's directory. The
+    /// default is <c>NAME.drill.json</c>, where <c>NAME</c> is the Redis resource.
+    /// </summary>
+    public string? AnswerFile { get; set; }
 
     /// <summary>
     /// Gets or sets the environment that provides the variables of <c>.http</c> files, such as one in <c>http-client.env.json</c>.
@@ -106,6 +118,9 @@ public sealed class DrillOptions
     /// Gets or sets a value indicating whether the AppHost runs only for this drill, because it was started with <c>--drill</c>.
     /// </summary>
     internal bool IsStandalone { get; set; }
+
+    /// <summary>Gets or sets a value indicating whether the drill is part of a test, with which any temporary data ends.</summary>
+    internal bool IsInTest { get; set; }
 
     internal List<RequestSource> Requests { get; } = [];
 

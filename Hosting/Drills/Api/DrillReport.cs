@@ -87,6 +87,9 @@ public sealed record DrillReport
     /// <summary>Gets the warnings about the apps' behavior in the trials, as opposed to those about the limits of the drill.</summary>
     internal IReadOnlyList<string> Harms { get; init; } = [];
 
+    /// <summary>Gets the warnings about known defects of the apps' clients, which even the shortest report shows.</summary>
+    internal IReadOnlyList<string> Risks { get; init; } = [];
+
     /// <summary>Throws unless the drill passed.</summary>
     /// <exception cref="FaultCheckException">The drill has a finding or is inconclusive. The message is the report as text.</exception>
     public void AssertPassed()

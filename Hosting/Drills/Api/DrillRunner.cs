@@ -8,7 +8,10 @@ namespace RedisTopologies;
 public static class DrillRunner
 {
     /// <summary>Takes the apps that use a Redis resource through its failures, and reports what doesn't recover.</summary>
-    /// <remarks>The apps are restarted several times.</remarks>
+    /// <remarks>
+    /// The apps are restarted several times. If the drill needs a confirmation, it saves its question in
+    /// <see cref="DrillOptions.AnswerFile"/> and is inconclusive.
+    /// </remarks>
     /// <param name="services">The services of the running application.</param>
     /// <param name="name">The name of a Redis resource or topology that has fault injection.</param>
     /// <param name="configure">A callback that changes the options, after any that the AppHost passed to <c>WithDrill</c>.</param>
@@ -24,7 +27,7 @@ public static class DrillRunner
                 $"The application has no Redis resource '{name}' with fault injection. "
                 + "Call WithFaultInjection(), and start the application.");
         var logger = slot.Topology.Services.CreateLogger(slot.Topology.Resource);
-        var running = await slot.StartAsync(configure, logger, cancellationToken).ConfigureAwait(false);
+        var running = await slot.StartAsync(configure, prompt: null, logger, cancellationToken).ConfigureAwait(false);
         var report = await running.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return report;

@@ -25,10 +25,12 @@ internal sealed class KeyDeleter(IReadOnlyList<string> patterns, DrillServers se
     /// <summary>Gets the patterns that no key has matched.</summary>
     public IEnumerable<string> Unmatched => patterns.Except(_matched.Keys);
 
-    public void OnUsed(int database, ReadOnlySpan<byte> key)
+    /// <summary>Queues a key for deletion if it matches a pattern, or if <paramref name="isCacheEntry"/> is true.</summary>
+    public void OnUsed(int database, ReadOnlySpan<byte> key, bool isCacheEntry)
     {
         if (key.Length is > 0 and <= MaxKeyBytes && _pending.Count < MaxPending && Encoding.UTF8.GetString(key) is var name
-            && patterns.Where(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false)).ToList() is [_, ..] all)
+            && patterns.Where(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false)).ToList() is var all
+            && (all.Count > 0 || isCacheEntry))
         {
             all.ForEach(pattern => _matched[pattern] = true);
             _pending.Enqueue((database, key.ToArray()));

@@ -7,9 +7,6 @@ internal static class ResilienceFix
     public const string Call = "builder.AddRedisResilience()";
     public const string Alternative = "The following alternative doesn't need the package.";
 
-    /// <summary>The oldest version of StackExchange.Redis that the package supports.</summary>
-    private static readonly Version MinClient = new(2, 13, 17);
-
     public static bool AppliesTo(AppProfile app) => FindClient(app) is not null;
 
     /// <summary>Returns the fix for a connection that doesn't recover: the package if it applies, and then the plain fix.</summary>
@@ -23,12 +20,14 @@ internal static class ResilienceFix
     /// <summary>Returns sentences that say whether the app has the package, and how to add it.</summary>
     public static string GetSetup(AppProfile app)
     {
-        var requirement = FindClient(app)!.IsOlderThan(MinClient) ? $" It requires StackExchange.Redis {MinClient} or later." : null;
+        var minimum = StackExchangeFixes.Minimum;
+        var requirement = FindClient(app)!.IsOlderThan(minimum) ? $" It requires {StackExchangeFixes.Name} {minimum} or later." : null;
         var call = app.GetSetting("AddRedisResilience").Any() ? "doesn't call it" : "the drill can't tell whether it's active";
         return app.Features.HasFlag(AppFeatures.Resilience) ? $"{Package} is already active."
             : app.Features.HasFlag(AppFeatures.ResiliencePackage) ? $"The app references {Package}, but {call}."
             : $"Add the {Package} package.{requirement}";
     }
 
-    private static ClientLibrary? FindClient(AppProfile app) => app.Clients.FirstOrDefault(client => client.Name == "StackExchange.Redis");
+    private static ClientLibrary? FindClient(AppProfile app) =>
+        app.Clients.FirstOrDefault(client => client.Name == StackExchangeFixes.Name);
 }

@@ -26,6 +26,7 @@ internal static class CheckList
         AbandonedJobCheck.Run,
         InvalidationCheck.Run,
         LostKeyCheck.Run,
+        EmptiedQueues.Run,
     ];
 
     /// <summary>

@@ -32,7 +32,7 @@ internal static class RateCheck
     private const double MinDispersion = 0.02;
 
     public static IEnumerable<CheckResult> Run(Trial trial) =>
-        from one in trial.Baseline.Work
+        from one in EmptiedQueues.IsStarved(trial) ? [] : trial.Baseline.Work.AsEnumerable()
         where one.Key.Kind != SignalKind.Heartbeat && one.Value.LowRate > 0
         let series = trial.Baseline.GetSeries(one.Key, trial.After)
         where series.Sightings.Length > 0 && series.IdleTime <= one.Value.StopTime

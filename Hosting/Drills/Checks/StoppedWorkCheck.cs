@@ -1,4 +1,3 @@
-using RedisTopologies.Hosting.Drills.Baselines;
 using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Checks;
@@ -7,13 +6,15 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 internal static class StoppedWorkCheck
 {
     public static IEnumerable<CheckResult> Run(Trial trial) =>
-        trial.Baseline.Work.OrderByDescending(one => one.Key.Kind == SignalKind.Write).Select(one => Check(trial, one.Key, one.Value));
+        EmptiedQueues.GetExpected(trial).OrderByDescending(one => one.Kind == SignalKind.Write).Select(one => Check(trial, one));
 
     public static IEnumerable<Signal> GetStopped(Trial trial) =>
-        trial.Baseline.Work.Where(one => Check(trial, one.Key, one.Value).Status == CheckStatus.Fail).Select(one => one.Key);
+        EmptiedQueues.GetExpected(trial).Where(one => Check(trial, one).Status == CheckStatus.Fail);
 
-    private static CheckResult Check(Trial trial, Signal signal, WorkBaseline normal)
+    private static CheckResult Check(Trial trial, Signal signal)
     {
+        var normal = trial.Baseline.Work[signal];
+
         // The first sample can contain replies that were on their way when the fault ended.
         var series = trial.Baseline.GetSeries(signal, trial.After).Slice(trial.After.Samples.FirstOrDefault()?.Time ?? 0);
         var times = series.Sightings;

@@ -37,7 +37,7 @@ internal static class OptionNames
         Exit codes:
           0  The drill passed.
           1  The drill has findings.
-          2  The drill is inconclusive or was canceled.
+          2  The drill is inconclusive, needs your confirmation, or was canceled.
           3  An argument is invalid, or the application didn't start.
         """;
 

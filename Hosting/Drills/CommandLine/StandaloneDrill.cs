@@ -37,7 +37,7 @@ internal sealed class StandaloneDrill(DrillSetup setup, DrillConsole console)
     private async Task<DrillReport> DrillAsync(CancellationToken cancellationToken)
     {
         using var canceled = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = setup.Slot.StartAsync(setup.Configure, console, canceled.Token).Unwrap();
+        var running = setup.Slot.StartAsync(setup.Configure, ConsolePrompt.Create(console), console, canceled.Token).Unwrap();
         if (await _startup.FindCrashAsync(running).ConfigureAwait(false) is { } crash)
         {
             await canceled.CancelAsync().ConfigureAwait(false);

@@ -26,7 +26,10 @@ internal sealed record ApiOperation(string Method, string Route, IReadOnlyList<A
 
     /// <summary>Gets the paths at which common frameworks serve a document.</summary>
     public static IReadOnlyList<string> DocumentPaths { get; } =
-        ["/openapi/v1.json", "/swagger/v1/swagger.json", "/openapi/v2.json", "/openapi.json", "/swagger.json", "/v3/api-docs", "/api-json"];
+    [
+        "/openapi/v1.json", "/swagger/v1/swagger.json", "/openapi/v2.json", "/openapi.json", "/swagger.json", "/v1/swagger.json",
+        "/v3/api-docs", "/api-json",
+    ];
 
     /// <summary>Returns the operations in a document, or null if it's invalid. References to other documents aren't loaded.</summary>
     public static IReadOnlyList<ApiOperation>? ReadAll(Uri url, string json)

@@ -3,7 +3,10 @@ using RedisTopologies.Hosting.Drills.Requests;
 namespace RedisTopologies.Hosting.Drills.Discovery;
 
 /// <summary>Visits the links and OpenAPI operations of a site, one at a time. It sends only GET requests, and only to the site.</summary>
-internal sealed class Crawler(Site site, TimeProvider time)
+/// <param name="site">The site.</param>
+/// <param name="isConfirmed">Determines whether the user has allowed a route. The start page and redirects need no confirmation.</param>
+/// <param name="time">The clock.</param>
+internal sealed class Crawler(Site site, Func<string, bool> isConfirmed, TimeProvider time)
 {
     public const int MaxVisits = 100;
 
@@ -25,12 +28,19 @@ internal sealed class Crawler(Site site, TimeProvider time)
     private readonly HashSet<string> _suggested = [];
     private readonly HashSet<string> _actions = [];
     private readonly HashSet<string> _limits = [];
+    private readonly List<string> _unconfirmed = [];
+
+    /// <summary>The targets that a browser would load without a click: the start page, and the redirects of the visited URLs.</summary>
+    private readonly HashSet<string> _implied = ["/"];
 
     public Site Site => site;
 
     public List<Visit> Visits { get; } = [];
 
     public List<Suggestion> Suggestions { get; } = [];
+
+    /// <summary>Gets the routes that were found, but not visited because the user hasn't allowed them.</summary>
+    public IEnumerable<string> Unconfirmed => _unconfirmed.Distinct();
 
     public bool IsDone => _frontier.IsEmpty || Visits.Count >= MaxVisits;
 
@@ -62,10 +72,27 @@ internal sealed class Crawler(Site site, TimeProvider time)
         Array.ForEach(replies, ReadDocument);
     }
 
-    /// <summary>Takes the next URL. Returns its result, or null if it isn't safe to request.</summary>
+    /// <summary>Visits the next URL that may be requested. Returns the result, or null if there is none.</summary>
     public async Task<Visit?> VisitNextAsync(CancellationToken cancellationToken)
     {
-        var source = _frontier.Take();
+        Visit? visit = null;
+        while (visit is null && !_frontier.IsEmpty)
+        {
+            visit = await TryVisitAsync(_frontier.Take(), cancellationToken).ConfigureAwait(false);
+        }
+
+        return visit;
+    }
+
+    /// <summary>Discards a visit that received no response, and queues its URL again with a longer timeout.</summary>
+    public void Repeat(Visit visit)
+    {
+        Visits.Remove(visit);
+        _frontier.AddFirst(visit.Source with { Waited = visit.Duration });
+    }
+
+    private async Task<Visit?> TryVisitAsync(Destination source, CancellationToken cancellationToken)
+    {
         var (link, operation, depth, waited) = source;
         var target = operation is null ? link : Escape(operation.GetTarget(_values.Find));
         var saved = operation is null ? link : Escape(operation.GetTarget(_values.FindSavable))?
@@ -73,6 +100,14 @@ internal sealed class Crawler(Site site, TimeProvider time)
         if (target is null || Targets.IsAction(target) || _actions.Contains(target))
         {
             Suggest(new(site, "This request may sign out or change something.", new("GET", saved ?? "/")));
+            return null;
+        }
+
+        var route = operation?.Route ?? Targets.GetRoute(link);
+        if (!_implied.Contains(target) && !isConfirmed(route))
+        {
+            _unconfirmed.Add(route);
+            Suggest(new(site, "This request wasn't confirmed.", new("GET", saved ?? "/")));
             return null;
         }
 
@@ -88,6 +123,7 @@ internal sealed class Crawler(Site site, TimeProvider time)
         Visits.Add(visit);
         _limits.UnionWith(reply?.IsTruncated == true ? [$"Discovery read only {Visitor.MaxBodyLength >> 20} MiB of a response."] : []);
         Follow(reply?.Location, depth + 1);
+        _implied.UnionWith(reply?.Location is { } location && site.GetTarget(location) is { } next ? [next] : []);
         if (visit.NeedsLogin)
         {
             Suggest(new(site, "This request needs a login.", visit.Saved));
@@ -103,13 +139,6 @@ internal sealed class Crawler(Site site, TimeProvider time)
         }
 
         return visit;
-    }
-
-    /// <summary>Discards a visit that received no response, and queues its URL again with a longer timeout.</summary>
-    public void Repeat(Visit visit)
-    {
-        Visits.Remove(visit);
-        _frontier.AddFirst(visit.Source with { Waited = visit.Duration });
     }
 
     private string? Escape(string target) =>

@@ -41,6 +41,9 @@ internal sealed record Visit(Site Site, Destination Source, string Target, strin
 
     public bool IsSuccess => !NeedsLogin && Status is ['2' or '3', _, _];
 
+    /// <summary>Gets a value indicating whether an operation found no item for the value that the crawler chose.</summary>
+    public bool FindsNothing => Status == "404" && Source.Operation?.Parameters.Count > 0;
+
     public DrillRequest Request => new("GET", Target) { Template = Route ?? Targets.GetTemplate(Target), KeepsAlive = Site.KeepsAlive };
 
     /// <summary>Gets the request to save. Of the values that were taken from other responses, it keeps only IDs.</summary>

@@ -89,6 +89,15 @@ internal static partial class Targets
     public static string GetTemplate(string target) =>
         string.Join('/', GetPath(Redact(target)).Split('/').Select(one => one == Hidden || Guid.TryParse(one, out _) ? "{id}" : one));
 
+    /// <summary>Returns the name by which the user confirms a link. It keeps the query, which can select an action.</summary>
+    public static string GetRoute(string target)
+    {
+        static string Hide(string value) => value == Hidden || IsId(value) ? "{id}" : value;
+        var parts = Redact(target).Split('?', 2);
+        var query = parts.Skip(1).SelectMany(text => text.Split('&')).Select(pair => string.Join('=', pair.Split('=', 2).Select(Hide)));
+        return $"{string.Join('/', parts[0].Split('/').Select(Hide))}?{string.Join('&', query)}".TrimEnd('?');
+    }
+
     /// <summary>Replaces the segments and query values that may be tokens with <see cref="Hidden"/>.</summary>
     public static string Redact(string target)
     {

@@ -20,6 +20,16 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         if (options is { Discover: null, IsStandalone: false } && facts.HasSites
             && new CoverageAdvice(judge, facts, options, scenarios).NeedsDiscovery)
         {
+            // An unattended drill without traffic asks only now, because a worker's own activity is often enough.
+            var confirming = options.HasTraffic
+                ? Task.CompletedTask
+                : session.Confirmation.ConfirmAsync(discovers: true, prompt: null, progress.Warn, cancellationToken);
+            await session.Recorder.RecordDuringAsync(confirming).ConfigureAwait(false);
+            if (session.Confirmation.Obstacle is { } obstacle)
+            {
+                return obstacle;
+            }
+
             var (known, start) = (session.Apps.Sum(app => app.Requests.Count), session.Recorder.Now);
             facts = await check.RunAsync(discovers: true, cancellationToken).ConfigureAwait(false);
 
@@ -118,6 +128,11 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
             yield return facts.LocalCaches.Values.Any(library => library is not null)
                 ? $"The memory tier of HybridCache and FusionCache is disabled, {effect}"
                 : "Memory tiers are disabled, but no app seems to use HybridCache or FusionCache.";
+        }
+
+        if (session.DeletesCacheEntries)
+        {
+            yield return "Any entries of HybridCache are deleted from the copy after each use, so stale values in them go unnoticed.";
         }
 
         if (options.DeleteKeys.Count > 0)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Confirming;
 using RedisTopologies.Hosting.Drills.Discovery;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Requests;
@@ -30,9 +31,8 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             await session.Recorder.RecordUntilAsync(
                 () => session.Clock.Now > deadline || results.All(one => one.Status is not null), cancellationToken)
                 .ConfigureAwait(false);
-            await session.Recorder
-                .RecordDuringAsync(survey.RunAsync(discovers, options.Discover ?? options.IsStandalone, cancellationToken))
-                .ConfigureAwait(false);
+            var varies = (options.Discover ?? options.IsStandalone) && session.Confirmation.Answer.CacheMisses != false;
+            await session.Recorder.RecordDuringAsync(survey.RunAsync(discovers, varies, cancellationToken)).ConfigureAwait(false);
             survey.AddFirstCalls();
             loops.ForEach(loop => loop.IsPaused = false);
         }
@@ -88,6 +88,15 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
         {
             Requests = [.. requests.DistinctBy(one => (one.App, one.Label))],
             HasDiscovered = discovers,
+            Unconfirmed =
+            [
+                .. from crawler in crawlers
+                   from route in crawler.Unconfirmed
+                   let name = ProposedAction.ForRequest(crawler.Site.Name, route).Name
+                   where session.Confirmation.Answer.Requests?.GetValueOrDefault(name) != false
+                   select name,
+            ],
+            AnswerPath = session.Confirmation.Path,
             HasSites = session.Candidates.Any(app => app.Origin is not null),
             Writes = suggestions.Count(one => one.Request.Method != "GET"),
             SavedPath = survey.Discovered.Count + suggestions.Length > 0

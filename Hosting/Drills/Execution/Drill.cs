@@ -1,5 +1,7 @@
+using RedisLib;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
+using RedisTopologies.Hosting.Drills.Confirming;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -32,11 +34,15 @@ internal sealed class Drill
     /// <param name="topology">The topology.</param>
     /// <param name="options">The options of the drill.</param>
     /// <param name="apps">The apps.</param>
+    /// <param name="confirmation">What the user has allowed.</param>
     /// <param name="announce">Receives a sentence for each step, finding, and warning.</param>
-    /// <exception cref="DistributedApplicationException">The options don't suit the topology.</exception>
-    public Drill(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, Action<string> announce)
+    public Drill(
+        RunningTopology topology,
+        DrillOptions options,
+        IReadOnlyList<DrilledApp> apps,
+        DrillConfirmation confirmation,
+        Action<string> announce)
     {
-        Validate(topology.Plan, options);
         var order = options.Comparison is null ? DrillScenario.All.Prepend(DrillScenario.NoFault) : [];
         var selected = order.Union(options.Scenarios).Intersect(options.Scenarios).ToArray();
         var infos = Array.ConvertAll(
@@ -49,10 +55,11 @@ internal sealed class Drill
             RecoveryTimeout = options.RecoveryTimeout.TotalSeconds,
             SettleTime = Math.Min(
                 Math.Max(TotalSettleTime / _scenarios.Length, SettleTime.Min), SettleTime.MaxBaselines * options.Baseline.TotalSeconds),
+            FailsOver = topology.Resource.Mode != RedisMode.MasterReplica,
             Apps = [.. apps.Where(app => app.IsJudged).Select(app => app.Timeline)],
         });
         Progress = new(new ReportBuilder(topology.Name, infos, _judge, options), clock, announce);
-        _session = new(topology, apps, options, clock, Progress);
+        _session = new(topology, apps, options, confirmation, clock, Progress);
     }
 
     public DrillProgress Progress { get; }
@@ -104,8 +111,17 @@ internal sealed class Drill
                 Progress.Warn($"A client that connects to port {port} directly bypasses the faults, and uses the original data.");
             }
 
-            Progress.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");
-            await _session.RunAsync(RunPhasesAsync, cancellationToken).ConfigureAwait(false);
+            if ((_obstacle = _session.Confirmation.Obstacle) is null)
+            {
+                Progress.Begin(_session.Servers.IsCopy ? "Copying the data and restarting the apps." : "Restarting the apps.");
+                await _session.RunAsync(RunPhasesAsync, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (_session.Confirmation.Unanswered is { } question)
+            {
+                Progress.ShowCoverage($"{DrillQuestion.Title}:", [.. question.GetLines()]);
+            }
+
             return Progress.Finish(_obstacle is null ? null : $"The drill of {topology.Name} is inconclusive, because {_obstacle}.");
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -1,6 +1,7 @@
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
+using RedisTopologies.Hosting.Drills.Confirming;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Servers;
@@ -13,8 +14,16 @@ namespace RedisTopologies.Hosting.Drills.Execution;
 
 /// <summary>Puts the apps under observation, sends their traffic, and restores them afterward.</summary>
 internal sealed class DrillSession(
-    RunningTopology topology, IReadOnlyList<DrilledApp> apps, DrillOptions options, DrillClock clock, DrillProgress progress)
+    RunningTopology topology,
+    IReadOnlyList<DrilledApp> apps,
+    DrillOptions options,
+    DrillConfirmation confirmation,
+    DrillClock clock,
+    DrillProgress progress)
 {
+    /// <summary>The maximum number of key patterns that a warning names.</summary>
+    private const int MaxNamed = 8;
+
     /// <summary>The time that the apps have to start again after the drill.</summary>
     private static readonly TimeSpan RestoreTimeout = TimeSpan.FromSeconds(90);
 
@@ -36,6 +45,11 @@ internal sealed class DrillSession(
     public IReadOnlyList<DrilledApp> Candidates => apps;
 
     public KeyDeleter Keys => field ??= new([.. options.DeleteKeys], Servers);
+
+    public DrillConfirmation Confirmation => confirmation;
+
+    /// <summary>Gets a value indicating whether the entries of HybridCache are deleted after each use.</summary>
+    public bool DeletesCacheEntries => Servers.IsCopy && confirmation is { AllowsCacheMisses: true, HasLocalCache: true };
 
     public DrillClock Clock => clock;
 
@@ -67,14 +81,15 @@ internal sealed class DrillSession(
 
             hasStoppedApps = true;
             await Control.StopAsync(cancellationToken).ConfigureAwait(false);
-            await (Servers.IsCopy ? Servers.CopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+            await (Servers.IsCopy ? CopyAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
             await topology.Controller.FaultRelay!.ObserveClientsAsync(_clients, cancellationToken).ConfigureAwait(false);
             using var hooks = StartupHooks.Add(apps.Where(app => app.UsesRedis).Select(app => app.Resource!), options.DisableLocalCache);
             _sending = sending.Token;
             Start([.. Apps.SelectMany(app => app.Requests.Append(app.Health)).OfType<RequestLoop>()]);
-            if (options.DeleteKeys.Count > 0)
+            if (DeletesCacheEntries is var deletesEntries && (deletesEntries || options.DeleteKeys.Count > 0))
             {
-                apps.ToList().ForEach(app => app.Traffic.OnKeyUsed = Keys.OnUsed);
+                apps.Select(app => app.Traffic).ToList().ForEach(traffic => traffic.OnKeyUsed =
+                    (database, key) => Keys.OnUsed(database, key, isCacheEntry: deletesEntries && traffic.Entries.IsReloadable(key)));
                 _ = RepeatAsync(KeyDeleter.Interval, () => Keys.DeleteAsync(_sending), _sending);
             }
 
@@ -115,7 +130,7 @@ internal sealed class DrillSession(
             var refusal = await topology.Controller.Faults.InjectAsync(new ClientFault.Refusal(), cancellationToken).ConfigureAwait(false);
             await using var refusing = refusal.ConfigureAwait(false);
             await Servers.ResetSettingsAsync(cancellationToken).ConfigureAwait(false);
-            await Servers.CopyAsync(cancellationToken).ConfigureAwait(false);
+            await CopyAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -133,6 +148,33 @@ internal sealed class DrillSession(
         var end = Recorder.Now + seconds - (AppSample.Interval / 2);
         return Recorder.RecordUntilAsync(() => Recorder.Now > end, cancellationToken);
     }
+
+    /// <summary>Copies the data, without the queued jobs that the user hasn't allowed to run again.</summary>
+    private async Task CopyAsync(CancellationToken cancellationToken)
+    {
+        await Servers.CopyAsync(cancellationToken).ConfigureAwait(false);
+        if (confirmation.Answer is { AllowsRest: true } answer && answer.Queues?.ContainsValue(value: false) != true)
+        {
+            return;
+        }
+
+        var collections = new StoredCollections(Servers, Servers.Primaries[0]);
+        var denied = (await collections.FindAsync(cancellationToken).ConfigureAwait(false))
+            .FindAll(group => !confirmation.Answer.Allows(DrillConfirmation.ForQueue(group)));
+        foreach (var group in denied)
+        {
+            await collections.EmptyAsync(group, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (denied.Count > 0)
+        {
+            progress.Warn($"These keys are empty in the copy, so that no job runs twice: {Join(denied.Select(group => group.Pattern))}. "
+                + $"To keep one, allow it under \"queues\" in {confirmation.Path}.");
+        }
+    }
+
+    private static string Join(IEnumerable<string> patterns) =>
+        string.Join(", ", patterns.Take(MaxNamed)) + (patterns.Skip(MaxNamed).Any() ? ", and more" : null);
 
     private void Start(List<RequestLoop> loops)
     {
@@ -182,6 +224,13 @@ internal sealed class DrillSession(
         {
             progress.Warn($"Some connections to {topology.Name} couldn't be attributed to an app, and weren't judged."
                 + (Servers.IsCopy ? " Anything that they wrote was discarded with the copy." : null));
+        }
+
+        var changed = Apps.SelectMany(app => app.Timeline.Signals).Where(signal => signal.IsStored)
+            .Select(signal => signal.Pattern).OfType<string>().Except([string.Empty]).ToList();
+        if (Servers.IsCopy && confirmation.OutlastsDrill && changed.Count > 0)
+        {
+            progress.Warn($"The apps' changes to these keys are discarded, but their other changes remain: {Join(changed)}.");
         }
 
         if (Clients.HasEmulatedKeepAlive)

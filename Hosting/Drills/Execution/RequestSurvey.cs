@@ -1,5 +1,6 @@
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
+using RedisTopologies.Hosting.Drills.Confirming;
 using RedisTopologies.Hosting.Drills.Discovery;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -59,7 +60,7 @@ internal sealed class RequestSurvey(DrillSession session)
                 IsReady = app.Health is not null || !app.UsesRedis,
                 KeepsAlive = RequestPlan.KeepsAlive(app.Resource!),
             };
-            Crawlers[app] = new(site, Time);
+            Crawlers[app] = new(site, route => session.Confirmation.Answer.Allows(ProposedAction.ForRequest(app.Name, route)), Time);
         }
 
         var start = Time.GetTimestamp();
@@ -127,7 +128,7 @@ internal sealed class RequestSurvey(DrillSession session)
         }
     }
 
-    /// <summary>Crawls the sites, and returns the successful visits that coincided with Redis traffic.</summary>
+    /// <summary>Crawls the sites, and returns the usable visits that coincided with Redis traffic.</summary>
     private async Task<List<Sighting>> CrawlAsync(CancellationToken cancellationToken)
     {
         List<Sighting> sightings = [];
@@ -144,7 +145,7 @@ internal sealed class RequestSurvey(DrillSession session)
             await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
         }
 
-        return sightings.FindAll(one => one.Visit.IsSuccess);
+        return sightings.FindAll(one => one.Visit.IsSuccess || (one.Visit.FindsNothing && one.Commands.Length > 0));
     }
 
     /// <summary>Visits the sites in turn, and adds the visits that received no response or coincided with Redis traffic.</summary>
@@ -185,22 +186,25 @@ internal sealed class RequestSurvey(DrillSession session)
                 continue;
             }
 
-            var traffic = new SingleRequest(visit.Request.Label, visit.Request, visit.Site.Origin, visit.Site.Visitor, Time);
+            var traffic = new SingleRequest(visit.Request.Label, visit.Request, visit.Site.Origin, visit.Site.Visitor, Time)
+            {
+                AcceptsNotFound = visit.FindsNothing,
+            };
             var measured = (await _meter.MeasureAsync(app, new(traffic), commands, limit).ConfigureAwait(false))[0];
             if (measured is { Kind: ReachKind.Unmeasured or >= ReachKind.Once, Signals.Count: > 0 })
             {
                 kept.Add((app, visit, traffic, measured.Kind));
                 Added.Add((app, traffic));
-                Discovered.Add((visit.Site, visit.Saved));
+                Discovered.AddRange(visit.IsSuccess ? [(visit.Site, visit.Saved)] : []);
             }
 
             Measurements.AddRange(measured.Signals.Count > 0 ? [measured] : []);
         }
 
-        foreach (var (app, visit, traffic, _) in kept.Where(one => one.Kind != ReachKind.Writes))
+        foreach (var (app, visit, traffic, _) in kept.Where(one => one.Kind != ReachKind.Writes && session.Confirmation.AllowsCacheMisses))
         {
             var variants = UniqueRequests.Create(visit.Request, visit.Route);
-            if (await VaryAsync(app, traffic, variants, limit).ConfigureAwait(false) is { } kind)
+            if (await VaryAsync(app, traffic, variants, limit).ConfigureAwait(false) is { } kind && visit.IsSuccess)
             {
                 Discovered.AddRange(UniqueRequests.Create(visit.Saved, visit.Route).Where(one => one.Kind == kind)
                     .Select(one => (visit.Site, one.Request)));

@@ -106,6 +106,12 @@ internal sealed partial class CoverageAdvice(Judge judge, CoverageFacts facts, D
             yield return step;
         }
 
+        if (facts.Unconfirmed.Count > 0)
+        {
+            yield return $"Add the requests that are safe to repeat under \"requests\" in {facts.AnswerPath}. These weren't sent: "
+                + $"{CoverageFacts.Join(facts.Unconfirmed.Select(name => $"\"{name}\""))}.";
+        }
+
         if (isShort && facts.Requests.FirstOrDefault(one => one is { Kind: ReachKind.Fails, Status: "400" }) is { } rejected)
         {
             yield return $"{rejected.Label} returns 400. List it with the parameters that it needs, as in --requests "

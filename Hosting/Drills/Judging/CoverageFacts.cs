@@ -16,6 +16,12 @@ internal sealed record CoverageFacts
 
     public bool HasDiscovered { get; init; }
 
+    /// <summary>Gets the names of the discovered requests that the user has neither allowed nor denied.</summary>
+    public IReadOnlyList<string> Unconfirmed { get; init; } = [];
+
+    /// <summary>Gets the path of the file that says which requests are allowed.</summary>
+    public string? AnswerPath { get; init; }
+
     /// <summary>Gets the number of forms and write operations that were found, but not sent.</summary>
     public int Writes { get; init; }
 
@@ -36,9 +42,11 @@ internal sealed record CoverageFacts
     /// <summary>Returns a sentence for each group of requests that behave alike, followed by the notes.</summary>
     public IEnumerable<string> Describe() => Requests.OrderByDescending(request => request.Kind)
         .GroupBy(request => $"{request.App}, {Describe(request)}", request => request.Label)
-        .Select(same => $"{same.Key}: {string.Join(", ", same.Take(MaxNamed))}"
-            + (same.Count() > MaxNamed ? $", and {same.Count() - MaxNamed} more" : null))
+        .Select(same => $"{same.Key}: {Join(same)}")
         .Concat(Notes).Concat(SavedPath is null ? [] : [$"The requests and suggestions are saved in {SavedPath}"]);
+
+    public static string Join(IEnumerable<string> names) =>
+        string.Join(", ", names.Take(MaxNamed)) + (names.Count() > MaxNamed ? $", and {names.Count() - MaxNamed} more" : null);
 
     private static string Describe(RequestReach request)
     {

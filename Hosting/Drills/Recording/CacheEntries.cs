@@ -74,6 +74,11 @@ internal sealed partial class CacheEntries
         return null;
     }
 
+    /// <summary>Determines whether a key is a HybridCache entry that the app writes only after a miss.</summary>
+    public bool IsReloadable(ReadOnlySpan<byte> key) =>
+        _entries.GetValueOrDefault(GetText(key)) is { IsHybrid: true, IsUpdated: false, Pattern: var pattern }
+        && !pattern.Contains(KeyUse.TagMarker, StringComparison.Ordinal);
+
     /// <summary>Returns what the app has done with each group of keys.</summary>
     /// <param name="instanceNames">The <c>InstanceName</c> of each of the app's caches.</param>
     public KeyUse[] Describe(IEnumerable<string> instanceNames)

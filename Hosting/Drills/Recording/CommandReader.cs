@@ -149,11 +149,14 @@ internal sealed class CommandReader(AppTraffic traffic, Dictionary<string, Comma
             case "LMPOP" or "ZMPOP" or "BLMPOP" or "BZMPOP":
                 traffic.OnConsuming(QueueKind.Collection, Database, arguments.After(name[0] == 'B' ? 2 : 1));
                 return true;
+            case "SPOP":
+                traffic.OnConsuming(QueueKind.Collection, Database, arguments.Next());
+                return true;
             case "SET":
                 arguments.After(1);
                 return TrySkipTo("NX"u8, ref arguments);
             default:
-                return name is "XREAD" or "SETNX" or "SPOP";
+                return name is "XREAD" or "SETNX";
         }
     }
 

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Drills.Recording;
 /// <summary>Specifies the data structure of a queue.</summary>
 internal enum QueueKind
 {
-    /// <summary>A list or a sorted set.</summary>
+    /// <summary>A list, a set, or a sorted set.</summary>
     Collection,
 
     /// <summary>A list to which a consumer moves the jobs that it is processing.</summary>
@@ -35,6 +35,7 @@ internal static class QueueProbe
         if ARGV[1] ~= '0' then redis.call('SELECT', ARGV[1]) end
         local kind = redis.call('TYPE', KEYS[1]).ok
         if kind == 'list' then return { redis.call('LLEN', KEYS[1]), 0, 0 } end
+        if kind == 'set' then return { redis.call('SCARD', KEYS[1]), 0, 0 } end
         if kind == 'zset' then return { redis.call('ZCARD', KEYS[1]), 0, 0 } end
         local lag, count, idle = 0, 0, 0
         for _, group in ipairs(kind == 'stream' and redis.call('XINFO', 'GROUPS', KEYS[1]) or {}) do

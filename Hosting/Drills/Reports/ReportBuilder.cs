@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Drills.Advice;
+using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -36,6 +37,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
         DrillCause[] causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge).Select(advice.AddTo)];
         var fixes = advice.Fixes.Where(_ => !causes.Any(cause => cause.Id == BudgetCheck.Exceeded.Id));
         string[] harms = [.. verdicts.SelectMany(verdict => verdict.Warnings).Distinct()];
+        var risks = StackExchangeFixes.DescribeReplyMixUp(Apps.Select(app => (app.Name, app.Profile)));
         return new()
         {
             Name = name,
@@ -51,8 +53,10 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
             Advice = advice,
             Recommendations = [.. advice.Requests, .. fixes.SelectMany(fix => fix.Paragraphs)],
             Harms = harms,
+            Risks = risks,
             Warnings =
             [
+                .. risks,
                 .. harms,
                 .. GetUnusedCauses(results),
                 .. Apps.Where(_ => judge.HasBaseline).SelectMany(app => Coverage.GetWarnings(app, judge.GetBaseline(app))),

@@ -42,9 +42,14 @@ internal sealed class ReportScreen(DrillReport report, int width)
             AddFinding(cause);
         }
 
-        foreach (var (index, fix) in report.Advice.Fixes.OrderBy(fix => fix.Code is null).Index())
+        foreach (var (index, fix) in report.Advice.Fixes.OrderBy(fix => !fix.HasCode).Index())
         {
             AddFix(fix, index == 0 ? Priority.Highest : Priority.High);
+        }
+
+        foreach (var risk in report.Risks)
+        {
+            Add("end", Priority.Required, Wrap($"Warning: {risk}", indent: ""));
         }
 
         foreach (var harm in report.Harms)
@@ -101,9 +106,14 @@ internal sealed class ReportScreen(DrillReport report, int width)
             Add($"fix {fix.App}", priority, [$"Fix for {fix.App}:", .. Wrap(string.Join(' ', fix.Steps)), .. code]);
         }
 
+        foreach (var candidate in fix.Candidates.Select(text => text.Split("\n\n")))
+        {
+            Add($"fix {fix.App}", priority, [$"Possible fix for {fix.App}:", .. Wrap(candidate[0]), $"    {candidate[1]}"]);
+        }
+
         if (fix.Limits.Count > 0)
         {
-            var heading = fix.Code is null ? $"No code to paste for {fix.App}:" : $"What that leaves in {fix.App}:";
+            var heading = !fix.HasCode ? $"No code to paste for {fix.App}:" : $"What that leaves in {fix.App}:";
             Add($"fix {fix.App}", Priority.High, [heading, .. Wrap(string.Join(' ', fix.Limits))]);
         }
     }
@@ -116,7 +126,7 @@ internal sealed class ReportScreen(DrillReport report, int width)
             return coverage;
         }
 
-        if (report.Advice.Fixes.Any(fix => fix.Code is not null))
+        if (report.Advice.Fixes.Any(fix => fix.HasCode))
         {
             // Suggest a budget only if the fixes cover every dependency. A request that still depends on Redis would exceed it.
             var scenarios = report.Results.Where(one => one is { Findings.Count: > 0, IsAccepted: false }).Select(one => one.Scenario)

@@ -61,7 +61,7 @@ internal static class ReportText
             .Select(result => ($"{result.Resource}, {result.Scenario}:", result.Impact!.Summary))]),
         CreateSection("What the requests waited for:", report.Advice.Requests),
         .. report.Advice.Fixes.Where(fix => report.Recommendations.Contains(fix.Paragraphs.First()))
-            .Select(fix => CreateSection($"Fix for {fix.App}:", fix.Steps.Concat(fix.Limits)) with { Code = fix.Code }),
+            .Select(fix => CreateSection($"Fix for {fix.App}:", fix.Sentences) with { Code = fix.Code }),
         CreateSection("Inconclusive:", GetUndecided(report, isUncovered: false)),
         CreateSection("Not covered:", GetUndecided(report, isUncovered: true)),
         CreateSection("Recovered:", report.Results.Where(result => result.Outcome == DrillOutcome.Passed)

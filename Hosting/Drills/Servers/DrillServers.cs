@@ -37,6 +37,9 @@ internal sealed class DrillServers(RunningTopology topology)
     public IReadOnlyList<string> Primaries =>
         IsCopy ? [_primary ?? Plan.DrillServers[0].Name] : [.. Controller.Description!.Masters.Select(Controller.GetName)];
 
+    /// <summary>Gets the name of the user's server, whose data is copied.</summary>
+    public string Original => Plan.DataNodes[0].Name;
+
     /// <summary>Gets the name of the drill server that isn't the primary.</summary>
     public string Standby => Plan.DrillServers.First(server => server.Name != Primaries[0]).Name;
 
@@ -71,14 +74,14 @@ internal sealed class DrillServers(RunningTopology topology)
         }
 
         await (Plan.IsPersistent ? SkipSyncDelayAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
-        await ReplicateAsync(Plan.DrillServers[0].Name, Plan.DataNodes[0].Name, cancellationToken).ConfigureAwait(false);
+        await ReplicateAsync(Plan.DrillServers[0].Name, Original, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Replaces the copy's data with that of the user's server, and forwards new connections to the copy.</summary>
     public async Task CopyAsync(CancellationToken cancellationToken)
     {
-        await ReplicateAsync(Primaries[0], Plan.DataNodes[0].Name, cancellationToken).ConfigureAwait(false);
-        await PromoteAsync(Primaries[0], Plan.DataNodes[0].Name, cancellationToken).ConfigureAwait(false);
+        await ReplicateAsync(Primaries[0], Original, cancellationToken).ConfigureAwait(false);
+        await PromoteAsync(Primaries[0], Original, cancellationToken).ConfigureAwait(false);
         ForwardTo(Primaries[0]);
     }
 
@@ -145,7 +148,7 @@ internal sealed class DrillServers(RunningTopology topology)
     /// <summary>Makes a persistent server send its data at once. Adding the setting to its file would restart the server.</summary>
     /// <remarks>If the server rejects the command, each full synchronization takes five seconds longer.</remarks>
     private Task<RespValue?> SkipSyncDelayAsync(CancellationToken cancellationToken) =>
-        TryExecuteAsync(Plan.DataNodes[0].Name, RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0"), cancellationToken);
+        TryExecuteAsync(Original, RedisCommand.Create("CONFIG", "SET", "repl-diskless-sync-delay", "0"), cancellationToken);
 
     private bool HasExited(string server) => NodeStates.HasExited(topology.Services.GetState(server)?.State?.Text);
 

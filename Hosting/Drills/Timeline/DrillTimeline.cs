@@ -29,6 +29,9 @@ internal sealed record DrillTimeline
     /// <summary>Gets or sets the apps that are judged. They don't change after the baseline.</summary>
     public required IReadOnlyList<AppTimeline> Apps { get; set; }
 
+    /// <summary>Gets a value indicating whether the topology replaces a failed primary by itself.</summary>
+    public bool FailsOver { get; init; }
+
     public List<Phase> Phases { get; init; } = [];
 
     /// <summary>Reads a timeline that <see cref="Save"/> has written.</summary>

@@ -9,6 +9,9 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
     /// <summary>The status of a traffic callback that didn't throw.</summary>
     public const string Completed = "completed";
 
+    /// <summary>The status of a discovered request that returned 404, as it does without a fault.</summary>
+    public const string NotFound = "finds no item";
+
     public const string Healthy = "healthy";
     public const string Degraded = "degraded";
 
@@ -38,7 +41,7 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
 
     internal double End => Start + Duration;
 
-    internal bool IsSuccess => Status is Completed or Healthy or Degraded or ['2' or '3', _, _];
+    internal bool IsSuccess => Status is Completed or NotFound or Healthy or Degraded or ['2' or '3', _, _];
 
     internal bool HasStatusCode => Status is [>= '1' and <= '5', _, _];
 
@@ -52,7 +55,7 @@ internal sealed record RequestResult(double Start, double Duration, string? Stat
     /// Gets a value indicating whether the app responded. For a skipped request, the value is that of the earlier step that failed.
     /// </summary>
     internal bool IsResponse =>
-        HasStatusCode || Status is Completed or Stale or LacksText || ((LacksSession || IsSkipped) && !Mentions(NoResponse));
+        HasStatusCode || Status is Completed or NotFound or Stale or LacksText || ((LacksSession || IsSkipped) && !Mentions(NoResponse));
 
     private bool Mentions(string phrase) => Status?.Contains(phrase, StringComparison.Ordinal) == true;
 }

@@ -39,6 +39,31 @@ public sealed class CrawlerTests
         Assert.Empty(crawler.Limits);
     }
 
+    [Theory]
+    [InlineData(null, "GET /", "GET /home")]
+    [InlineData("/orders/{id}?do=view", "GET /", "GET /home", "GET /orders/5?do=view")]
+    [InlineData("/stock/{sku}", "GET /", "GET /home", "GET /stock/1")]
+    public async Task Only_the_start_page_and_confirmed_routes_are_requested(string? confirmed, params string[] expected)
+    {
+        const string document = """
+            { "openapi": "3.0.1", "paths": { "/notify": { "get": {} },
+              "/stock/{sku}": { "get": { "parameters": [{ "name": "sku", "in": "path" }] } } } }
+            """;
+        var crawler = await CrawlAsync(
+            request => request.Path.Value switch
+            {
+                "/" => Results.Redirect("/home"),
+                "/home" => Html($"<a href=/orders/5?do=view>A</a><a href=/orders/5?do=refund>B</a><a href=/share/{Secret}>C</a>"),
+                "/openapi.json" => Results.Text(document),
+                _ => Html("<a href=/deeper>D</a>"),
+            },
+            route => route == confirmed);
+
+        string[] offered = ["/notify", "/stock/{sku}", "/orders/{id}?do=view", "/orders/{id}?do=refund", "/share/{id}"];
+        Assert.Equal(expected, _received);
+        Assert.Equal(offered.Select(route => route == confirmed ? "/deeper" : route).Order(), crawler.Unconfirmed.Order());
+    }
+
     [Fact]
     public async Task Cookies_are_kept_and_no_secret_is_saved()
     {
@@ -144,10 +169,10 @@ public sealed class CrawlerTests
         return app;
     }
 
-    private async Task<Crawler> CrawlAsync(Func<HttpRequest, IResult> respond)
+    private async Task<Crawler> CrawlAsync(Func<HttpRequest, IResult> respond, Func<string, bool>? isConfirmed = null)
     {
         await using var app = await ServeAsync(respond);
-        var crawler = new Crawler(new("web", app.Urls.First()), TimeProvider.System);
+        var crawler = new Crawler(new("web", app.Urls.First()), isConfirmed ?? (_ => true), TimeProvider.System);
         await crawler.StartAsync(CancellationToken.None);
         while (!crawler.IsDone)
         {

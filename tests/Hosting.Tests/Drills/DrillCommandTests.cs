@@ -19,6 +19,7 @@ public sealed class DrillCommandTests
             cache.AddOrders("idle").WithExplicitStart();
             cache.ApplicationBuilder.AddRedisRaft("group", nodes: 1).WithMigrationFrom(cache);
         });
+        application.SaveAnswer(""" "discardChanges": true """);
         var file = Path.Combine(application.Reports.Path, "Api.http");
         await File.WriteAllTextAsync(file, "@host = http://localhost:1\r\n\r\nGET {{host}}/orders\r\n", Encoding.Unicode);
         (string Argument, string Term)[] mistakes =

@@ -16,7 +16,7 @@ public sealed class DrillDiscoveryTests
             cache.ApplicationBuilder.AddProject<Projects.Orders>("seeder").WithArgs("seeder").WithReference(cache).WaitFor(api);
         });
 
-        var report = await application.DrillAsync([DrillScenario.FullMemory]);
+        var report = await application.DrillAsync([DrillScenario.FullMemory], drill => drill.IsConfirmed = true);
 
         report.AssertPassed();
         Assert.Equal([("api", false), ("web", true)], report.Results.Select(result => (result.Resource, result.Impact!.IsAffected)));
@@ -25,7 +25,7 @@ public sealed class DrillDiscoveryTests
         Assert.Equal("24", (await application.Cache.Nodes[0].AskAsync("GET", "orders:rows")).AsString());
 
         var saved = Assert.Single(Directory.GetFiles(application.Reports.Path, "*.http"));
-        var replay = await application.ExecuteAsync("scenarios=no-fault", $"requests={saved}");
+        var replay = await application.ExecuteAsync("scenarios=no-fault", $"requests={saved}", "yes=true");
         Message.Names(replay.Data?.Value ?? replay.Message, "web, writes to Redis through api: GET /prices (2)");
     }
 
@@ -35,7 +35,7 @@ public sealed class DrillDiscoveryTests
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api", "backplane"));
 
-        var report = await application.DrillAsync([DrillScenario.Failover]);
+        var report = await application.DrillAsync([DrillScenario.Failover], drill => drill.IsConfirmed = true);
 
         Assert.Equal(DrillOutcome.Inconclusive, report.Outcome);
         Message.Names($"{report}", "only hold subscriptions", "needs a login: GET /", "DrillOptions.Discover");
@@ -50,6 +50,7 @@ public sealed class DrillDiscoveryTests
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder
             .AddProject<Projects.Catalog>("api").WithArgs("cold").WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
+        application.SaveAnswer(""" "requests": { "api GET /products/{id}": true }, "cacheMisses": false, "discardChanges": true """);
 
         var result = await application.ExecuteAsync(argument, "scenarios=no-fault");
 
@@ -58,19 +59,24 @@ public sealed class DrillDiscoveryTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task Following_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()
+    public async Task The_confirmation_or_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder
             .AddProject<Projects.Catalog>("api").WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
         await application.Cache.Nodes[0].AskAsync("HSET", "product:1", "owner", "user");
 
+        var confirmed = await application.ExecuteAsync("discover=true", "scenarios=full-memory", "yes=true");
+        application.SaveAnswer(""" "requests": { "api GET /products/{id}": true }, "cacheMisses": false, "discardChanges": true """);
         var hidden = await application.ExecuteAsync("discover=true");
         var exposed = await application.ExecuteAsync(
             "discover=true", "no-local-cache=true", "delete-keys=product:*", "scenarios=full-memory");
 
         Message.Names($"{hidden.Message} {hidden.Data?.Value}", "inconclusive", "--no-local-cache --delete-keys \"product:*\"");
-        Assert.True(exposed.Success, exposed.Data?.Value);
-        Message.Names(exposed.Data!.Value, "writes to Redis: GET /products/1", "is disabled", "are deleted from the copy");
+        Assert.All([confirmed, exposed], result =>
+        {
+            Assert.True(result.Success, result.Data?.Value);
+            Message.Names(result.Data!.Value, "writes to Redis: GET /products/1", "is disabled", "are deleted from the copy");
+        });
         Assert.Equal("user", (await application.Cache.Nodes[0].AskAsync("HGET", "product:1", "owner")).AsString());
     }
 }

@@ -11,6 +11,8 @@ internal sealed class DrilledApplication(KitApplication kit) : IAsyncDisposable
 {
     public TemporaryDirectory Reports { get; } = new();
 
+    public string AnswerFile => Path.Combine(Reports.Path, "answer", "cache.drill.json");
+
     public KitApplication Kit => kit;
 
     public RedisTopologies.Testing.TestTopology Cache => kit.Topology("cache");
@@ -24,9 +26,16 @@ internal sealed class DrilledApplication(KitApplication kit) : IAsyncDisposable
             configure(cache.WithDrill(options =>
             {
                 (options.Baseline, options.RecoveryTimeout) = (TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(60));
-                options.ReportDirectory = application!.Reports.Path;
+                (options.ReportDirectory, options.AnswerFile) = (application!.Reports.Path, application.AnswerFile);
             }));
         }));
+    }
+
+    /// <summary>Writes the answer file with the specified JSON properties.</summary>
+    public void SaveAnswer(string properties)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(AnswerFile)!);
+        File.WriteAllText(AnswerFile, $$"""{ "version": 1, {{properties}} }""");
     }
 
     /// <summary>Runs the <c>drill</c> command with arguments in the form <c>name=value</c>.</summary>

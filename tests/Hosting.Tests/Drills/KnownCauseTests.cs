@@ -49,7 +49,7 @@ public sealed class KnownCauseTests
     }
 
     [Theory]
-    [InlineData("StackExchange.Redis", "2.8.41", "2.12.14")]
+    [InlineData("StackExchange.Redis", "2.8.41", "3.4.5")]
     [InlineData("ioredis", "5.3.2", "5.4.2")]
     [InlineData("node-redis", "4.7.0", "5.0.0")]
     public void Only_an_old_client_needs_an_upgrade(string client, string old, string current)

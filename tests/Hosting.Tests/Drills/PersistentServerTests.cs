@@ -119,7 +119,7 @@ public sealed class PersistentServerTests : IDisposable
 
     private static async Task DrillAsync(DrilledApplication application)
     {
-        (await application.DrillAsync([DrillScenario.EmptyRestart])).AssertResults();
+        (await application.DrillAsync([DrillScenario.EmptyRestart], drill => drill.IsConfirmed = true)).AssertResults();
         Assert.DoesNotContain(application.Cache.Resource.CreatePlan().DrillServers, server => NodeLifetime.IsPersistent(server));
         await application.AssertRestoredAsync("api");
     }

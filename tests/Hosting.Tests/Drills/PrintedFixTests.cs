@@ -89,6 +89,18 @@ public sealed class PrintedFixTests
         await checks.WaitAsync(Eventually.DefaultDeadline);
     }
 
+    [Theory]
+    [InlineData("password=wrong")]
+    [InlineData("abortConnect=false")]
+    public async Task Startup_fails_if_Redis_rejects_the_credentials(string options)
+    {
+        await using var server = await RedisProcess.StartAsync();
+        await SendAsync(server, "CONFIG", "SET", "requirepass", "right");
+
+        await Assert.ThrowsAsync<RedisConnectionException>(
+            () => RedisStartup.WaitForRedisAsync($"{server.Endpoint},{options}").WaitAsync(Eventually.DefaultDeadline));
+    }
+
     [Fact]
     [Trait("Tier", "Nightly")]
     public async Task Startup_waits_until_Redis_is_back()

@@ -2,6 +2,7 @@ using RedisTopologies;
 using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Causes;
+using RedisTopologies.Hosting.Drills.Reports;
 using RedisTopologies.Hosting.Drills.Timeline;
 using TestServers;
 
@@ -83,15 +84,7 @@ public sealed class ResilienceAdviceTests
     [InlineData("products:page:", "+products:page:*:size:*")]
     public void A_prefix_needs_a_fill_and_must_cover_nothing_else(string? expected, params string[] keys)
     {
-        KeyUse[] uses = [.. keys.Select(key =>
-            new KeyUse(key, key.TrimStart('+', '!'), RedisLibrary.DistributedCache, key[0] is '+' or '!', key[0] == '!'))];
-        var app = App(AppFeatures.None) with
-        {
-            Keys = uses,
-            Commands = [.. keys.Select(key => new RequestCommand("GET /", "api", new(SignalKind.Read, "HMGET", key)))],
-        };
-
-        var fix = Assert.Single(new SimulatedDrill(null, app).Trial(SlowDuringFault).Report.Advice.Fixes);
+        var fix = Assert.Single(new SimulatedDrill(null, AppWithKeys(keys)).Trial(SlowDuringFault).Report.Advice.Fixes);
 
         Assert.Equal(
             expected is null ? null : $"builder.AddRedisResilience(options => options.CacheKeyPrefixes.Add(\"{expected}\"));", fix.Code);
@@ -101,12 +94,61 @@ public sealed class ResilienceAdviceTests
     [InlineData("GET /products/shirt", "product:")]
     [InlineData("GET /products/{name}", "product:")]
     [InlineData("GET /pages/{name}", "product:shirt")]
-    public void A_word_from_the_route_is_not_part_of_the_prefix(string request, string expected)
+    [InlineData("GET /{product}", "product-", "product-shirt")]
+    [InlineData("GET /movies/{id}/cast", "movies:", "movies:*:cast")]
+    public void The_route_shows_where_the_prefix_ends(string request, string expected, string name = "product:shirt")
     {
-        var key = new KeyUse("product:shirt", "product:shirt", RedisLibrary.DistributedCache, IsFilled: true);
+        var key = new KeyUse(name, name, RedisLibrary.DistributedCache, IsFilled: true);
         var read = new Dependency(new(request, "api", new(SignalKind.Read, "HMGET", key.Pattern)), key.Library, key);
 
-        Assert.Equal(expected, new CachePrefixes([key], [read]).Find(key));
+        var candidate = new CachePrefixes([key], [read]).Evaluate(key);
+
+        Assert.Equal((expected, PrefixSupport.Supported), (candidate.Prefix, candidate.Support));
+    }
+
+    [Theory]
+    [InlineData("+code-*", "code-", "the word 'code'")]
+    [InlineData("+user:*:profile", "user:", "all other data of a user")]
+    [InlineData("+shop:*:product:*", "shop:", "other keys that the drill didn't see")]
+    [InlineData("product:*", "product:", "after a miss")]
+    [InlineData("!product:*", null, "writes those keys without a miss")]
+    [InlineData("+*", null, "have no prefix")]
+    public void A_doubtful_prefix_is_printed_apart_from_the_fix_with_the_reason(string key, string? prefix, string reason)
+    {
+        var report = new SimulatedDrill(null, AppWithKeys(key)).Trial(SlowDuringFault).Report;
+
+        var screen = new ReportScreen(report, width: 500).Write();
+
+        Message.Names(screen, reason);
+        Assert.Null(Assert.Single(report.Advice.Fixes).Code);
+        Assert.Equal(prefix is not null, screen.Contains($"CacheKeyPrefixes.Add(\"{prefix}"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Sentinel_is_advised_only_if_the_topology_does_not_fail_over(bool failsOver)
+    {
+        var drill = new SimulatedDrill(null, AppWithKeys("!cart:*")).Trial(SlowDuringFault);
+
+        var advice = ImpactAdvice.Create(drill.Judge.Timeline with { FailsOver = failsOver }, drill.Report.Results);
+
+        Assert.Equal(!failsOver, Assert.Single(advice.Fixes).Text.Contains("RunAsSentinel"));
+    }
+
+    [Theory]
+    [InlineData("2.13.17", true)]
+    [InlineData("3.1.31", true)]
+    [InlineData("3.2.0", false)]
+    public void A_client_that_can_mix_up_replies_is_reported_even_in_a_pass(string version, bool expected)
+    {
+        var app = SimulatedDrill.App("api") with { Profile = AppProfiler.Describe(null, [new(Client, version)]) };
+
+        var report = new SimulatedDrill(null, app).Trial(_ => new()).Report;
+
+        report.AssertPassed();
+        Assert.All([$"{report}", new ReportScreen(report, width: 100).Write()], text => Assert.Equal(
+            expected, text.Contains("""<PackageReference Include="StackExchange.Redis" Version="3.4.5" />""")));
     }
 
     [Fact]
@@ -115,7 +157,7 @@ public sealed class ResilienceAdviceTests
         var key = new KeyUse("done:*", "done:*", RedisLibrary.DistributedCache, IsFilled: true);
         var read = new RequestCommand("GET /checkout/confirm", "api", new(SignalKind.Read, "HMGET", key.Pattern), IsAction: true);
 
-        Assert.Null(new CachePrefixes([key], [new(read, key.Library, key)]).Find(key));
+        Assert.Equal(PrefixSupport.None, new CachePrefixes([key], [new(read, key.Library, key)]).Evaluate(key).Support);
     }
 
     [Fact]
@@ -246,6 +288,13 @@ public sealed class ResilienceAdviceTests
 
     private static AppTimeline App(AppFeatures features, string client = Client) =>
         SimulatedDrill.App("api") with { Profile = AppProfiler.Describe(null, [new(client, "3.4.35")]) with { Features = features } };
+
+    private static AppTimeline AppWithKeys(params string[] keys) => App(AppFeatures.None) with
+    {
+        Keys = [.. keys.Select(key =>
+            new KeyUse(key, key.TrimStart('+', '!'), RedisLibrary.DistributedCache, key[0] is '+' or '!', key[0] == '!'))],
+        Commands = [.. keys.Select(key => new RequestCommand("GET /", "api", new(SignalKind.Read, "HMGET", key)))],
+    };
 
     private sealed record Project(string ProjectPath) : IProjectMetadata;
 }

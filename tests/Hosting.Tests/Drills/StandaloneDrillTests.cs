@@ -37,6 +37,17 @@ public sealed class StandaloneDrillTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    public async Task An_unattended_drill_that_needs_a_confirmation_saves_the_question_and_exits_with_2()
+    {
+        var output = await RunAsync(2, "--drill --report-directory reports");
+
+        Message.Names(output, "Cache misses", AnswerFile, "--yes");
+        Message.Names(await File.ReadAllTextAsync(AnswerFile), "\"cacheMisses\": null");
+        Assert.DoesNotContain("restarting the apps", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_finding_exits_with_1() =>
         Message.Names(await RunAsync(1, $"--drill {ShortDrill} --max-latency 1ms --full-report"), "FAILED", "Redis traffic of each");
 
@@ -100,6 +111,8 @@ public sealed class StandaloneDrillTests : IDisposable
 
     public void Dispose() => _shell.Dispose();
 
+    private string AnswerFile => Path.Combine(_shell.Path, "cache.drill.json");
+
     private string FindReport(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(_shell.Path, "reports"), pattern));
 
     private async Task<string> RunAsync(int exitCode, string arguments, string? worker = null, string? signalAt = null)
@@ -111,8 +124,9 @@ public sealed class StandaloneDrillTests : IDisposable
         using var process = Process.Start(new ProcessStartInfo("dotnet", [assembly, .. arguments.Split(' ')])
         {
             WorkingDirectory = project,
-            Environment = { ["PWD"] = _shell.Path, ["SHELL_DIRECTORY"] = _shell.Path, ["Worker"] = worker },
+            Environment = { ["PWD"] = _shell.Path, ["SHELL_DIRECTORY"] = _shell.Path, ["Worker"] = worker, ["AnswerFile"] = AnswerFile },
             UseShellExecute = false,
+            RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;

@@ -15,6 +15,7 @@ if (builder.Configuration["PersistentDirectory"] is { } directory)
     cache.WithLifetime(ContainerLifetime.Persistent).AsTopology().WithDataDirectory(directory);
 }
 
+cache.WithDrill(drill => drill.AnswerFile = builder.Configuration["AnswerFile"]);
 builder.AddProject<Projects.Orders>("api").WithHttpEndpoint().WithReference(cache).WaitFor(cache);
 builder.AddExecutable("manual", "false", ".").WithReference(cache).WithExplicitStart();
 builder.AddExecutable("unrelated", "false", ".");

@@ -89,6 +89,22 @@ if (args.Contains("consumer"))
     await database.StringSetAsync($"{name}:settings", "secret-value", flags: CommandFlags.FireAndForget);
 }
 
+if (args.Contains("payments"))
+{
+    // Each job and each refund is appended to a file, which stands for the app's database.
+    var ledger = builder.Configuration["LEDGER"]!;
+    app.MapGet("/", () => Results.Content("<a href=prices>Prices</a><a href=orders/1/refund>Refund</a>", "text/html"));
+    app.MapGet("/orders/{id}/refund", (int id) => File.AppendAllTextAsync(ledger, $"refund {id}\n"));
+    _ = RepeatAsync(async () =>
+    {
+        if (await database.ListLeftPopAsync("payments") is { HasValue: true } job)
+        {
+            await File.AppendAllTextAsync(ledger, $"pay {job}\n");
+            await database.StringIncrementAsync("paid");
+        }
+    });
+}
+
 if (args.Contains("fragile"))
 {
     // The first error ends this loop without a trace.

@@ -95,7 +95,7 @@ visit() {
 }
 
 drill() {
-  dotnet run --project AppHost -- --drill cache "$@" >$log 2>&1 || fail "The drill exited with code $?."
+  dotnet run --project AppHost -- --drill cache --yes "$@" >$log 2>&1 || fail "The drill exited with code $?."
   cat $log
   expect 'Processes after a drill' '' list_processes
 }

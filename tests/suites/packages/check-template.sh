@@ -69,7 +69,7 @@ list_leftovers() { find /proc/[0-9]*/cwd -maxdepth 0 -lname "$work/*" 2>/dev/nul
 
 create_solution
 dotnet dev-certs https >log
-drill=(--drill cache --scenarios outage --outage 3s --baseline 4s --report-directory drill)
+drill=(--drill cache --yes --scenarios outage --outage 3s --baseline 4s --report-directory drill)
 
 # Nothing has been restored yet, as in the GitHub Actions job of the guide.
 name="A drill of Aspire $aspire's template, redirected to a file"

@@ -3,6 +3,7 @@
 import { request } from './api.js';
 import { byId, html, icon, setChildren } from './dom.js';
 import { drawComparison } from './drill-comparison.js';
+import { askQuestion, hideQuestion } from './drill-question.js';
 import { createDrillView } from './drill-view.js';
 
 const form = byId('drill-form');
@@ -56,16 +57,33 @@ export function showDrills(views) {
   show();
 }
 
+/**
+ * Starts a drill. If the AppHost responds with a question, the request is repeated with the user's answer.
+ * @param {string} path
+ * @param {object} options
+ */
+async function start(path, options) {
+  let { question } = await request('POST', path, options);
+  while (question) {
+    const allowed = await askQuestion(question);
+    ({ question } = allowed ? await request('POST', `${path}/answer`, { arguments: options, question: question.id, allowed }) : {});
+  }
+}
+
 form.addEventListener('submit', event => {
   event.preventDefault();
   const path = `drills/${encodeURIComponent(topology.value)}`;
   const options = Object.fromEntries(inputs.map(input => [input.name, getValue(input)]));
   showError(null);
-  (isRunning(getSelected()) ? request('DELETE', path) : request('POST', path, { scenarios: scenarios.value, ...options }))
+  hideQuestion();
+  (isRunning(getSelected()) ? request('DELETE', path) : start(path, { scenarios: scenarios.value, ...options }))
     .catch(error => showError(error.message));
 });
 
-topology.addEventListener('change', show);
+topology.addEventListener('change', () => {
+  hideQuestion();
+  show();
+});
 
 byId('drill-toggle').addEventListener('click', () => {
   byId('drill-toggle').ariaExpanded = `${!byId('drill-options').toggleAttribute('hidden')}`;

@@ -106,10 +106,14 @@ internal sealed class AppRun
     private async Task<IReadOnlyList<DrillResult>> DrillAsync(
         TestApplication application, DrillScenario[] scenarios, CancellationToken cancellationToken)
     {
+        // The libraries are rated with their in-memory caches, as apps use them in production.
+        var answer = Path.Combine(_output, $"{Name}.drill.json");
+        await File.WriteAllTextAsync(answer, """{ "version": 1, "cacheMisses": false }""", cancellationToken);
         var report = await application.Topology(RedisName).DrillAsync(
             options =>
             {
                 options.Scenarios = scenarios;
+                (options.IsConfirmed, options.AnswerFile) = (true, answer);
                 options.ReportDirectory = Path.Combine(_output, "reports");
                 Array.ForEach(App.Paths, path => options.AddRequest(Name, path));
             },
