@@ -16,14 +16,15 @@ internal static class OtherServices
     {
         var resources = topology.Services.Model.Resources
             .Where(resource => resource is IResourceWithConnectionString or not ParameterResource)
-            .Select(resource => resource.Name).Intersect(apps.SelectMany(app => app.References));
+            .Select(resource => resource.Name).Intersect(apps.SelectMany(app => app.References))
+            .Where(name => topology.Services.GetState(name) is not { IsHidden: true });
         var configured = apps.Select(app => app.Resource).OfType<IResource>()
             .SelectMany(resource => GetSettings(topology, resource)).Select(GetService).OfType<string>();
-        return
-        [
-            .. resources.Union(configured, StringComparer.OrdinalIgnoreCase).Except(apps.Select(app => app.Name))
-                .Where(name => !topology.Plan.IsAmong(new HashSet<string> { name })).Take(MaxServices),
-        ];
+        var own = apps.Select(app => app.Name).Concat(topology.Plan.Nodes.Select(node => node.Name)).Append(topology.Name);
+
+        // Aspire also sets each connection string under a name that has underscores instead of hyphens.
+        static string Normalize(string name) => name.Replace('_', '-').ToUpperInvariant();
+        return [.. resources.Concat(configured).ExceptBy(own.Select(Normalize), Normalize).Take(MaxServices)];
     }
 
     private static string? GetService(KeyValuePair<string, string?> setting) =>

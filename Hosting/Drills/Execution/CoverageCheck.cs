@@ -109,6 +109,8 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             [
                 .. crawlers.Take(1).Select(_ => $"Discovery tried {string.Join(", ", tried)}."),
                 .. crawlers.SelectMany(crawler => crawler.Limits, (crawler, limit) => $"{crawler.Site.Name}: {limit}"),
+                .. survey.Added.Where(one => one.Traffic.AcceptsNotFound).Select(one => $"{one.App.Name}, {one.Traffic.Labels[0]} returns "
+                    + "404 without a fault. An error that the app turns into a 404 therefore doesn't count as a failure."),
                 .. survey.Omitted.Take(1)
                     .Select(_ => $"The drill omits {Units.Count(survey.Omitted.Count, "further request")} that may reach Redis."),
             ],
