@@ -130,7 +130,8 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
             _ when FindWriter(key) is { } writer => (PrefixSupport.None, $"{writer} writes those keys"),
             _ when filled is null && uses.Count > 0 && !uses.Exists(one => one.IsInGet) =>
                 (PrefixSupport.None, $"{uses[0].Command.Request} uses those keys, and it may change something"),
-            { IsMissed: true, IsFilled: false } when filled is null => (PrefixSupport.None, "the app stores nothing after a miss"),
+            { IsMissed: true, IsFilled: false, IsWritten: false } when filled is null =>
+                (PrefixSupport.None, "the app stores nothing after a miss"),
             _ when StateWord.Match(WordBoundary.Replace(key.Name, " ")) is { Success: true } word =>
                 (PrefixSupport.Doubtful, $"the word '{word.Value}' often names state"),
             _ when filled is null =>

@@ -95,6 +95,7 @@ internal sealed partial class CacheEntries
                select new KeyUse(same.Key.Pattern, same.Key.Name, library, same.Any(one => one.IsFilled), same.Any(one => one.IsUpdated))
                {
                    IsMissed = same.Any(one => one.OpenMisses > 0),
+                   IsWritten = same.Any(one => one.IsWritten),
                },
         ];
     }
@@ -117,6 +118,7 @@ internal sealed partial class CacheEntries
 
     private void OnWrite(Entry entry, ReadOnlySpan<byte> value)
     {
+        entry.IsWritten = true;
         entry.IsHybrid |= IsHybrid(value);
         entry.IsFilled |= entry.OpenMisses > 0 && value is not [SessionFormat, ..] && HasData(value);
         entry.IsUpdated |= entry.OpenMisses == 0 && !HasFault;
@@ -143,6 +145,8 @@ internal sealed partial class CacheEntries
         public bool IsSession { get; set; }
 
         public bool IsHybrid { get; set; }
+
+        public bool IsWritten { get; set; }
 
         public bool IsFilled { get; set; }
 

@@ -27,6 +27,9 @@ internal sealed record KeyUse(string Pattern, string Name, RedisLibrary Library,
     /// <summary>Gets a value indicating whether a read has missed one of the keys, and no write has followed.</summary>
     public bool IsMissed { get; init; }
 
+    /// <summary>Gets a value indicating whether the app has written one of the keys, even if only with a short value.</summary>
+    public bool IsWritten { get; init; }
+
     internal bool IsTag => Name.StartsWith(TagMarker, StringComparison.Ordinal);
 
     internal string NameOrTag => IsTag ? Name[TagMarker.Length..] : Name;
