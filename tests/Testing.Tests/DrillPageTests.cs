@@ -36,6 +36,9 @@ public sealed class DrillPageTests
         await page.GetByLabel("Requests").FillAsync("/orders, /<i>missing</i>");
         await page.GetByLabel("Scenarios").SelectOptionAsync("demoted-primary");
         await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
+        await page.GetByLabel("Vary the GET requests").UncheckAsync();
+        await browser.AssertNoErrorsOrViolationsAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Save and run drill" }).ClickAsync();
         await Expect(page.Locator(".drill-cause")).ToContainTextAsync("provisional", patiently);
         await cell.PressAsync("Enter");
         await Expect(selection).ToContainTextAsync("api, demoted-primary");
@@ -60,15 +63,6 @@ public sealed class DrillPageTests
         await page.GetByLabel("Max latency").FillAsync("<b>soon</b>");
         await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
         await Expect(page.Locator("#drill-error")).ToContainTextAsync("<b>soon</b>");
-
-        // Discovery needs a confirmation.
-        await page.GetByLabel("Max latency").ClearAsync();
-        await page.GetByLabel("Discover").CheckAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Run drill" }).ClickAsync();
-        await page.GetByLabel("Vary the GET requests").UncheckAsync();
-        await browser.AssertNoErrorsOrViolationsAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Save and run drill" }).ClickAsync();
-        await Expect(page.Locator("#drill-run")).ToContainTextAsync("Cancel drill", patiently);
         Assert.Matches("\"cacheMisses\": false[^$]*\"discardChanges\": true", await File.ReadAllTextAsync(answer));
 
         async Task AssertFindingAsync()

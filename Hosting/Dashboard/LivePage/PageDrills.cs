@@ -22,9 +22,8 @@ internal sealed record DrillView(
 
 /// <summary>Holds the user's answer to a drill's question.</summary>
 /// <param name="Arguments">The arguments of the drill.</param>
-/// <param name="Question">The ID of the question that the user saw.</param>
-/// <param name="Allowed">The indexes of the allowed actions.</param>
-internal sealed record PageAnswer(DrillArguments? Arguments, string? Question = null, int[]? Allowed = null);
+/// <param name="Allowed">The IDs of the allowed actions, or null if the user hasn't seen the question.</param>
+internal sealed record PageAnswer(DrillArguments? Arguments, string[]? Allowed = null);
 
 /// <summary>Starts, cancels and shows drills. A drill continues when the page is closed, like one that a command has started.</summary>
 internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
@@ -42,7 +41,7 @@ internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
            },
     ];
 
-    /// <summary>Starts a drill, or responds with its question if the request doesn't answer that exact question.</summary>
+    /// <summary>Starts a drill, or responds with its question if the request has no answer.</summary>
     public async Task<ApiResponse> StartAsync(string name, PageAnswer answer)
     {
         if (Find(name) is not { } slot)
@@ -59,7 +58,8 @@ internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
         }
         catch (OperationCanceledException) when (unanswered is not null)
         {
-            return ApiResponse.Ok(new { Question = new { Id = GetId(unanswered), unanswered.Actions, unanswered.Warning } });
+            var actions = unanswered.Actions.Select(action => new { Id = GetId(action), action.Heading, action.Text });
+            return ApiResponse.Ok(new { Question = new { Actions = actions, unanswered.Warning } });
         }
         catch (DistributedApplicationException failure)
         {
@@ -68,18 +68,23 @@ internal sealed class PageDrills(IReadOnlyList<DrillSlot> slots)
 
         Task<IReadOnlySet<int>?> AskAsync(DrillQuestion question, CancellationToken cancellationToken)
         {
-            unanswered = GetId(question) == answer.Question ? null : question;
-            return unanswered is null
-                ? Task.FromResult<IReadOnlySet<int>?>(answer.Allowed?.ToHashSet())
-                : throw new OperationCanceledException();
+            if (answer.Allowed is not { } allowed)
+            {
+                unanswered = question;
+                throw new OperationCanceledException();
+            }
+
+            // An action that has appeared since the user saw the question is denied.
+            return Task.FromResult<IReadOnlySet<int>?>(
+                question.Actions.Index().Where(one => allowed.Contains(GetId(one.Item))).Select(one => one.Index).ToHashSet());
         }
     }
 
     public ApiResponse Cancel(string name) => Find(name) is { } slot ? ApiResponse.Ok(new { WasRunning = slot.Cancel() }) : NotFound(name);
 
-    /// <summary>Returns a hash of the actions. It omits their descriptions, because the length of a queue keeps changing.</summary>
-    private static string GetId(DrillQuestion question) => Convert.ToHexString(
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', question.Actions.Select(action => $"{action.Kind} {action.Name}")))));
+    /// <summary>Returns a short hash of an action, so that an answer with long routes still fits in a request.</summary>
+    private static string GetId(ProposedAction action) =>
+        Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{action.Kind} {action.Name}")), 0, sizeof(long));
 
     private static ApiResponse NotFound(string name) =>
         ApiResponse.Error(StatusCodes.Status404NotFound, $"There is no topology named '{name}'.");

@@ -57,7 +57,7 @@ interface RunView extends TimelineView {
 }
 
 type DrillView = { name: string; effect: string; selections: string[]; report?: DrillReport; comparison?: DrillComparison; traceUrl?: string };
-type DrillQuestion = { id: string; actions: { heading: string; text: string }[]; warning: string };
+type DrillQuestion = { actions: { id: string; heading: string; text: string }[]; warning: string };
 type DrillComparison = { original: string; changed: string; change: string };
 type DrillOutcome = 'pending' | 'running' | 'passed' | 'failed' | 'exited' | 'inconclusive';
 type DrillCause = { id: string; title: string; advice: string; code?: string };

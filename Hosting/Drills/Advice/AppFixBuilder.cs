@@ -104,8 +104,7 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         var undeclared = waits.Where(one => one.IsInvalidation || !one.Key!.IsTag).Select(one => one.Key!).Distinct()
             .Where(key => !RequestDependencies.IsDeclared(app.Profile, key)).ToList();
         var evidence = undeclared.ToDictionary(key => key, key => key.IsTag ? prefixes.EvaluateTag(key, app.Keys) : prefixes.Evaluate(key));
-        var supported = evidence.Values.Where(one => one.Support == PrefixSupport.Supported).Distinct().ToList();
-        var found = supported.Select(one => one.Prefix).Distinct().ToList();
+        var found = evidence.Values.Where(one => one.Support == PrefixSupport.Supported).Select(one => one.Prefix).Distinct().ToList();
         bool IsCovered(KeyUse key) => RequestDependencies.IsDeclared(app.Profile, key)
             || found.Exists(prefix => key.NameOrTag.StartsWith(prefix, StringComparison.Ordinal));
         List<string> options =
@@ -117,7 +116,6 @@ internal sealed class AppFixBuilder(AppTimeline app, CachePrefixes prefixes)
         {
             _notes.Add("The app filled the keys in this code after a miss. Confirm that it can load all such keys again, and that none "
                 + "records a payment, a sign-out, or other state.");
-            _notes.AddRange(supported.Where(one => one.Reason is not null).Select(one => $"For \"{one.Prefix}\", {one.Reason}."));
             _notes.AddRange(InstanceNameNote);
         }
 

@@ -123,7 +123,6 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
     {
         var filled = keys.FirstOrDefault(one => IsEvidenceFor(one, key));
         var uses = dependencies.Where(one => one.Key == key).ToList();
-        const string sharedPrefix = "the prefix ends before an identifier, so it can match other keys that the drill didn't see";
         return key switch
         {
             { IsUpdated: true } => (PrefixSupport.None, "the app writes those keys without a miss"),
@@ -137,15 +136,11 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
             _ when filled is null =>
                 (PrefixSupport.Doubtful, "the drill didn't see a GET request store more than a flag or a number after a miss"),
             _ when OwnedKey.IsMatch(filled.Name) => (PrefixSupport.Doubtful, "the prefix matches all other data of a user or tenant"),
-            _ when NestedKey.IsMatch(filled.Name) => (NamesRoute(filled) ? PrefixSupport.Supported : PrefixSupport.Doubtful, sharedPrefix),
+            _ when NestedKey.IsMatch(filled.Name) =>
+                (PrefixSupport.Doubtful, "the prefix ends before an identifier, so it can match other keys that the drill didn't see"),
             _ => (PrefixSupport.Supported, null),
         };
     }
-
-    /// <summary>Determines whether a prefix names the items of a route, as <c>movies:</c> does for <c>/movies/{id}</c>.</summary>
-    private bool NamesRoute(KeyUse key) => GetPrefix(key).TrimEnd(':').Split(':')[^1] is { Length: >= MinLength } kind
-        && GetRoutes(key).SelectMany(path => path.Zip(path.Skip(1))).Any(pair =>
-            pair.First.StartsWith(kind, StringComparison.OrdinalIgnoreCase) && pair.Second is ['{' or (>= '0' and <= '9'), ..]);
 
     private string GetPrefix(KeyUse key) => GetShape(key).Split('*')[0];
 

@@ -6,18 +6,25 @@ namespace RedisTopologies.Hosting.Drills.Checks;
 internal static class EmptiedQueues
 {
     /// <summary>Warns that the work that depends on jobs isn't judged.</summary>
-    public static IEnumerable<CheckResult> Run(Trial trial) => IsStarved(trial)
-        ? [CheckResult.Warning("emptied queues", "The drill deleted its queued jobs, so only its polling is checked from then on.")]
-        : [];
+    public static IEnumerable<CheckResult> Run(Trial trial)
+    {
+        if (IsStarved(trial))
+        {
+            var stopped = trial.Baseline.Work.Keys.Where(signal => signal.IsWork && !trial.Recent.Has(signal)).ToList();
+            yield return CheckResult.Warning(
+                "emptied queues",
+                $"{trial.Phase.Scenario} deleted its queued jobs, so only its polling was checked."
+                + (stopped.Count > 0 ? $" This work stopped, and may depend on the jobs: {string.Join(", ", stopped)}." : null));
+        }
+    }
 
     /// <summary>Returns the watched work that should continue. Without jobs, that's only the polling.</summary>
     public static IEnumerable<Signal> GetExpected(Trial trial) => IsStarved(trial) ? GetPolls(trial) : trial.Baseline.Work.Keys;
 
-    /// <summary>Determines whether the drill has deleted a backlog that no app refills.</summary>
-    public static bool IsStarved(Trial trial) => GetPolls(trial).Any() && !IsRefilled(trial)
+    /// <summary>Determines whether a trial has deleted a backlog that no app refills.</summary>
+    public static bool IsStarved(Trial trial) => trial.Phase.LosesData && GetPolls(trial).Any() && !IsRefilled(trial)
         && GetBacklog(trial.Last) is [_, ..] now && Array.TrueForAll(now, length => length == 0)
-        && trial.Timeline.Phases.Any(phase => phase.LosesData && phase.Start < trial.Now
-            && trial.App.Samples.FindLast(sample => sample.Time <= phase.Start) is { } before && GetBacklog(before).Sum() > 0);
+        && trial.Before.Samples is [.., var before] && GetBacklog(before).Sum() > 0;
 
     /// <summary>Returns the watched commands that got jobs in the baseline.</summary>
     private static IEnumerable<Signal> GetPolls(Trial trial) => trial.Baseline.Work.Keys.Where(signal =>

@@ -5,10 +5,11 @@ namespace RedisTopologies.Hosting.Drills.CommandLine;
 /// <summary>Asks a drill's question in the terminal.</summary>
 internal static class ConsolePrompt
 {
-    /// <summary>Returns the prompt, or null if the input or the output isn't a terminal.</summary>
-    public static DrillPrompt? Create(DrillConsole console) => Console.IsInputRedirected || Console.IsOutputRedirected
-        ? null
-        : (question, cancellationToken) => AskAsync(console, question, cancellationToken);
+    /// <summary>Returns the prompt, or null in CI or if the input or the output isn't a terminal.</summary>
+    public static DrillPrompt? Create(DrillConsole console) =>
+        Console.IsInputRedirected || Console.IsOutputRedirected || Environment.GetEnvironmentVariable("CI") is "true" or "True" or "1"
+            ? null
+            : (question, cancellationToken) => AskAsync(console, question, cancellationToken);
 
     private static async Task<IReadOnlySet<int>?> AskAsync(
         DrillConsole console, DrillQuestion question, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ namespace RedisTopologies.Hosting.Drills.Confirming;
 /// <param name="path">The path of the answer file.</param>
 internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions options, IReadOnlyList<DrilledApp> apps, string path)
 {
-    /// <summary>The maximum number of requests for each app, and of queues, in a question. Any others are denied.</summary>
+    /// <summary>The maximum number of requests for each app in a question. Any others aren't sent.</summary>
     private const int MaxListed = 50;
 
     /// <summary>The time that the user has to answer. Some CI systems provide a terminal that has no user.</summary>
@@ -36,10 +36,9 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
 
     public bool HasLocalCache => apps.Any(app => app.UsesRedis && ProjectPackages.FindLocalCache(app.Resource!) is not null);
 
-    /// <summary>Gets a value indicating whether the apps can use the original data again after the drill.</summary>
-    public bool OutlastsDrill => IsPersistent || !(options.IsStandalone || options.IsInTest);
-
-    private bool IsPersistent => topology.Plan.IsPersistent || topology.Plan.Directory.IsPersistent;
+    /// <summary>Gets a value indicating whether the apps run on a copy, and can use the original data again afterward.</summary>
+    public bool DiscardsChanges => _servers.IsCopy
+        && (topology.Plan.IsPersistent || topology.Plan.Directory.IsPersistent || !(options.IsStandalone || options.IsInTest));
 
     /// <summary>Gets the apps whose requests can be discovered. The state of a resource with replicas is unknown.</summary>
     private IEnumerable<DrilledApp> Sites => apps.Where(app =>
@@ -57,30 +56,23 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
     public async Task ConfirmAsync(bool discovers, DrillPrompt? prompt, Action<string> announce, CancellationToken cancellationToken)
     {
         discovers &= Sites.Any();
-        var needsDiscard = await NeedsDiscardAsync(cancellationToken).ConfigureAwait(false);
-        var offersMisses = discovers || (HasLocalCache && options is { HasTraffic: true, DisableLocalCache: false });
         ProposedAction[] actions =
         [
             .. discovers ? await FindRequestsAsync(cancellationToken).ConfigureAwait(false) : [],
-            .. offersMisses ? [ProposedAction.CacheMisses] : Array.Empty<ProposedAction>(),
+            .. discovers || options.HasTraffic ? [ProposedAction.CacheMisses] : Array.Empty<ProposedAction>(),
             .. await FindQueuesAsync(cancellationToken).ConfigureAwait(false),
-            .. _servers.IsCopy ? [ProposedAction.DiscardChanges] : Array.Empty<ProposedAction>(),
+            .. DiscardsChanges ? [ProposedAction.DiscardChanges] : Array.Empty<ProposedAction>(),
         ];
         actions = Array.FindAll(actions, Answer.IsOpen);
 
-        // Listed requests are already confirmed, so an unattended drill sends them without causing cache misses.
-        if (Array.Exists(actions, action => action.Kind switch
-        {
-            ActionKind.CacheMisses => discovers || prompt is not null,
-            ActionKind.DiscardChanges => needsDiscard,
-            _ => true,
-        }))
+        // Listed requests are already confirmed, so cache misses alone aren't a reason to ask about them.
+        if (Array.Exists(actions, action => discovers || action.Kind != ActionKind.CacheMisses))
         {
             await AskAsync(new(actions, OtherServices.Find(topology, apps)), discovers, prompt, announce, cancellationToken)
                 .ConfigureAwait(false);
         }
 
-        Obstacle ??= needsDiscard && !Answer.Allows(ProposedAction.DiscardChanges)
+        Obstacle ??= DiscardsChanges && !Answer.Allows(ProposedAction.DiscardChanges)
             ? $"it would discard the apps' changes to Redis, and discardChanges is false in {path}. Allow that, or drill temporary data"
             : null;
     }
@@ -124,26 +116,22 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
         (Unanswered, Obstacle) = (question, $"it needs your confirmation. {edit} To allow everything instead, {flag}");
     }
 
-    /// <summary>Determines whether discarding the copy could leave data behind that contradicts the apps' databases.</summary>
-    /// <remarks>Temporary data that's empty is harmless, because the apps find the same data each time that the AppHost starts.</remarks>
-    private async Task<bool> NeedsDiscardAsync(CancellationToken cancellationToken) => _servers.IsCopy && OutlastsDrill
-        && (IsPersistent || await new StoredCollections(_servers, _servers.Original).HasKeysAsync(cancellationToken).ConfigureAwait(false));
-
     /// <summary>Returns the queues that have jobs. Only a copy repeats them, because the original keeps the jobs that it takes.</summary>
     private async Task<IEnumerable<ProposedAction>> FindQueuesAsync(CancellationToken cancellationToken) =>
-        _servers.IsCopy && Answer.HasOpen(ActionKind.Queue)
+        _servers.IsCopy && !Answer.AllowsRest
             ? (await new StoredCollections(_servers, _servers.Original).FindAsync(cancellationToken).ConfigureAwait(false))
-                .Select(ForQueue).Take(MaxListed)
+                .Select(ForQueue)
             : [];
 
     /// <summary>Returns the links on the start pages and the operations in OpenAPI documents, without sending any of them.</summary>
     private async Task<IEnumerable<ProposedAction>> FindRequestsAsync(CancellationToken cancellationToken)
     {
-        var found = await Task.WhenAll(Sites.Where(_ => Answer.HasOpen(ActionKind.Request)).Select(async app =>
+        var found = await Task.WhenAll(Sites.Where(_ => Answer.HasOpenRequests).Select(async app =>
         {
             var urls = topology.Services.GetState(app.Name)?.Urls ?? [];
             var site = new Site(app.Name, app.Origin!) { Urls = [.. urls.Select(url => url.Url)] };
-            var crawler = new Crawler(site, isConfirmed: _ => false, topology.Services.Time);
+            var crawler = new Crawler(
+                site, route => Answer.Denies(ProposedAction.ForRequest(app.Name, route)) ? false : null, topology.Services.Time);
             await crawler.WaitAsync(cancellationToken).ConfigureAwait(false);
             await crawler.StartAsync(cancellationToken).ConfigureAwait(false);
             while (!crawler.IsDone)

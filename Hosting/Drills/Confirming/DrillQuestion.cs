@@ -31,7 +31,8 @@ internal sealed record ProposedAction(ActionKind Kind, string Name, string Text)
     {
         ActionKind.Request => "Requests to send every second. Leave out any that change something, because their effects are real:",
         ActionKind.CacheMisses => "Cache misses. Each one calls whatever is behind the cache:",
-        ActionKind.Queue => "Keys that may be queues. Their jobs can run several times. Any that you leave out are emptied in the copy:",
+        ActionKind.Queue =>
+            "Possible queues. Their jobs can run several times. Leave out only real queues, which are then emptied in the copy:",
         _ => "Redis data. Databases keep their changes, so counters and cached values in Redis can be outdated afterward:",
     };
 

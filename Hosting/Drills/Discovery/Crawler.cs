@@ -4,9 +4,9 @@ namespace RedisTopologies.Hosting.Drills.Discovery;
 
 /// <summary>Visits the links and OpenAPI operations of a site, one at a time. It sends only GET requests, and only to the site.</summary>
 /// <param name="site">The site.</param>
-/// <param name="isConfirmed">Determines whether the user has allowed a route. The start page and redirects need no confirmation.</param>
+/// <param name="isAllowed">Returns the user's answer for a route. Without one, only the start page and redirects are visited.</param>
 /// <param name="time">The clock.</param>
-internal sealed class Crawler(Site site, Func<string, bool> isConfirmed, TimeProvider time)
+internal sealed class Crawler(Site site, Func<string, bool?> isAllowed, TimeProvider time)
 {
     public const int MaxVisits = 100;
 
@@ -104,7 +104,7 @@ internal sealed class Crawler(Site site, Func<string, bool> isConfirmed, TimePro
         }
 
         var route = operation?.Route ?? Targets.GetRoute(link);
-        if (!_implied.Contains(target) && !isConfirmed(route))
+        if (!(isAllowed(route) ?? _implied.Contains(target)))
         {
             _unconfirmed.Add(route);
             Suggest(new(site, "This request wasn't confirmed.", new("GET", saved ?? "/")));

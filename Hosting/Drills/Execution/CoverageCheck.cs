@@ -31,7 +31,7 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             await session.Recorder.RecordUntilAsync(
                 () => session.Clock.Now > deadline || results.All(one => one.Status is not null), cancellationToken)
                 .ConfigureAwait(false);
-            var varies = (options.Discover ?? options.IsStandalone) && session.Confirmation.Answer.CacheMisses != false;
+            var varies = (options.Discover ?? options.IsStandalone) && session.Confirmation.AllowsCacheMisses;
             await session.Recorder.RecordDuringAsync(survey.RunAsync(discovers, varies, cancellationToken)).ConfigureAwait(false);
             survey.AddFirstCalls();
             loops.ForEach(loop => loop.IsPaused = false);
@@ -92,9 +92,9 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             [
                 .. from crawler in crawlers
                    from route in crawler.Unconfirmed
-                   let name = ProposedAction.ForRequest(crawler.Site.Name, route).Name
-                   where session.Confirmation.Answer.Requests?.GetValueOrDefault(name) != false
-                   select name,
+                   let request = ProposedAction.ForRequest(crawler.Site.Name, route)
+                   where !session.Confirmation.Answer.Denies(request)
+                   select request.Name,
             ],
             AnswerPath = session.Confirmation.Path,
             HasSites = session.Candidates.Any(app => app.Origin is not null),
@@ -109,8 +109,9 @@ internal sealed class CoverageCheck(DrillSession session, DrillOptions options, 
             [
                 .. crawlers.Take(1).Select(_ => $"Discovery tried {string.Join(", ", tried)}."),
                 .. crawlers.SelectMany(crawler => crawler.Limits, (crawler, limit) => $"{crawler.Site.Name}: {limit}"),
-                .. survey.Added.Where(one => one.Traffic.AcceptsNotFound).Select(one => $"{one.App.Name}, {one.Traffic.Labels[0]} returns "
-                    + "404 without a fault. An error that the app turns into a 404 therefore doesn't count as a failure."),
+                .. survey.Added.Where(one => one.Traffic.AcceptsNotFound).GroupBy(one => one.App.Name, one => one.Traffic.Labels[0])
+                    .Select(same => $"{same.Key}, returns 404 without a fault, which hides any error that the app turns into a 404: "
+                        + CoverageFacts.Join(same)),
                 .. survey.Omitted.Take(1)
                     .Select(_ => $"The drill omits {Units.Count(survey.Omitted.Count, "further request")} that may reach Redis."),
             ],

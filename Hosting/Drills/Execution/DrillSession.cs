@@ -150,6 +150,7 @@ internal sealed class DrillSession(
     }
 
     /// <summary>Copies the data, without the queued jobs that the user hasn't allowed to run again.</summary>
+    /// <remarks>A queue that the user wasn't asked about was empty when the drill began, so the apps expect it to be empty.</remarks>
     private async Task CopyAsync(CancellationToken cancellationToken)
     {
         await Servers.CopyAsync(cancellationToken).ConfigureAwait(false);
@@ -228,7 +229,7 @@ internal sealed class DrillSession(
 
         var changed = Apps.SelectMany(app => app.Timeline.Signals).Where(signal => signal.IsStored)
             .Select(signal => signal.Pattern).OfType<string>().Except([string.Empty]).ToList();
-        if (Servers.IsCopy && confirmation.OutlastsDrill && changed.Count > 0)
+        if (confirmation.DiscardsChanges && changed.Count > 0)
         {
             progress.Warn($"The apps' changes to these keys are discarded, but their other changes remain: {Join(changed)}.");
         }

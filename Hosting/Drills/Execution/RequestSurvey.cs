@@ -60,7 +60,7 @@ internal sealed class RequestSurvey(DrillSession session)
                 IsReady = app.Health is not null || !app.UsesRedis,
                 KeepsAlive = RequestPlan.KeepsAlive(app.Resource!),
             };
-            Crawlers[app] = new(site, route => session.Confirmation.Answer.Allows(ProposedAction.ForRequest(app.Name, route)), Time);
+            Crawlers[app] = new(site, route => IsAllowed(ProposedAction.ForRequest(app.Name, route)), Time);
         }
 
         var start = Time.GetTimestamp();
@@ -106,6 +106,9 @@ internal sealed class RequestSurvey(DrillSession session)
         await measure(limit.Token).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
+
+    private bool? IsAllowed(ProposedAction request) =>
+        session.Confirmation.Answer.Allows(request) ? true : session.Confirmation.Answer.Denies(request) ? false : null;
 
     private async Task MeasureListedAsync(bool varies, CancellationToken limit)
     {

@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Scenarios;
 using RedisTopologies.Hosting.Drills.Timeline;
@@ -53,7 +54,10 @@ internal sealed class TrialRun(DrillSession session, Judge judge, DrillOptions o
             .Select(app => (App: app, Assessment: judge.Assess(app.Timeline, phase))).Where(one => !one.Assessment.HasRecovered).ToList();
         failed.ForEach(one => one.App.IsManaged |= Obstacles.FindForFailure(judge, one.Assessment) is null);
         var mayLackSubscriptions = phase.RestartsApps && judge.Timeline.Apps.Any(app => judge.GetBaseline(app).OnDemand.Any());
-        return phase.Proof is not null && failed.Count == 0 && !mayLackSubscriptions;
+
+        // A worker whose backlog was deleted needs a new copy of the data, or later scenarios couldn't check its work.
+        return phase.Proof is not null && failed.Count == 0 && !mayLackSubscriptions
+            && !judge.Timeline.Apps.Any(app => EmptiedQueues.IsStarved(judge.Assess(app, phase).Trial));
     }
 
     private ScenarioContext CreateContext(CancellationToken cancellationToken)

@@ -40,16 +40,13 @@ internal sealed class StoredCollections(DrillServers servers, string server)
         end
         """;
 
-    /// <summary>Determines whether the server has keys of any type.</summary>
-    public async Task<bool> HasKeysAsync(CancellationToken cancellationToken) =>
-        (await GetDatabasesAsync(cancellationToken).ConfigureAwait(false)).Any();
-
     /// <summary>Returns the collections that have items, grouped by key pattern. Those of ASP.NET Core itself are omitted.</summary>
     /// <exception cref="DistributedApplicationException">There are too many collections.</exception>
     public async Task<List<Group>> FindAsync(CancellationToken cancellationToken)
     {
         List<Collection> all = [];
-        foreach (var database in await GetDatabasesAsync(cancellationToken).ConfigureAwait(false))
+        var info = await servers.GetInfoAsync(server, cancellationToken).ConfigureAwait(false);
+        foreach (var (database, _) in info.GetDatabaseCounts("keys"))
         {
             for (string? cursor = null; cursor != "0";)
             {
@@ -84,10 +81,6 @@ internal sealed class StoredCollections(DrillServers servers, string server)
 
     private static Collection Parse(string database, RespValue item) =>
         new(database, item.AsArray()[0].AsBytes(), item.AsArray()[1].AsString(), item.AsArray()[2].AsInt64());
-
-    private async Task<IEnumerable<string>> GetDatabasesAsync(CancellationToken cancellationToken) =>
-        (await servers.GetInfoAsync(server, cancellationToken).ConfigureAwait(false)).GetDatabaseCounts("keys")
-            .Where(one => one.Count > 0).Select(one => one.Database);
 
     internal sealed record Collection(string Database, byte[] Key, string Type, long Length);
 

@@ -57,11 +57,19 @@ public sealed class CrawlerTests
                 "/openapi.json" => Results.Text(document),
                 _ => Html("<a href=/deeper>D</a>"),
             },
-            route => route == confirmed);
+            route => route == confirmed ? true : null);
 
         string[] offered = ["/notify", "/stock/{sku}", "/orders/{id}?do=view", "/orders/{id}?do=refund", "/share/{id}"];
         Assert.Equal(expected, _received);
         Assert.Equal(offered.Select(route => route == confirmed ? "/deeper" : route).Order(), crawler.Unconfirmed.Order());
+    }
+
+    [Fact]
+    public async Task A_redirect_to_a_denied_route_is_not_followed()
+    {
+        await CrawlAsync(_ => Results.Redirect("/orders/1/refund"), route => route == "/orders/{id}/refund" ? false : null);
+
+        Assert.Equal(["GET /"], _received);
     }
 
     [Fact]
@@ -169,10 +177,10 @@ public sealed class CrawlerTests
         return app;
     }
 
-    private async Task<Crawler> CrawlAsync(Func<HttpRequest, IResult> respond, Func<string, bool>? isConfirmed = null)
+    private async Task<Crawler> CrawlAsync(Func<HttpRequest, IResult> respond, Func<string, bool?>? isAllowed = null)
     {
         await using var app = await ServeAsync(respond);
-        var crawler = new Crawler(new("web", app.Urls.First()), isConfirmed ?? (_ => true), TimeProvider.System);
+        var crawler = new Crawler(new("web", app.Urls.First()), isAllowed ?? (_ => true), TimeProvider.System);
         await crawler.StartAsync(CancellationToken.None);
         while (!crawler.IsDone)
         {

@@ -7,7 +7,7 @@ namespace Hosting.Tests.Drills;
 public sealed class DrillAnswerTests : IDisposable
 {
     private static readonly ProposedAction Products = ProposedAction.ForRequest("api", "/products?page={id}&sort=\"a\"");
-    private static readonly ProposedAction Refund = ProposedAction.ForRequest("api", "/refund");
+    private static readonly ProposedAction Refund = ProposedAction.ForRequest("api", "/orders/{number}/refund");
     private static readonly DrillQuestion Question = new([Products, Refund, ProposedAction.CacheMisses], ["database"]);
 
     private readonly TemporaryDirectory _directory = new();
@@ -36,14 +36,15 @@ public sealed class DrillAnswerTests : IDisposable
     }
 
     [Fact]
-    public void A_saved_answer_is_not_asked_again_and_denies_what_is_new()
+    public void A_saved_answer_is_asked_again_only_for_a_new_queue()
     {
         var saved = SaveAndRead(allowed: [0]);
-        ProposedAction[] all = [.. Question.Actions, ProposedAction.ForRequest("api", "/new"), new(ActionKind.Queue, "jobs", "jobs")];
+        var (link, queue) = (ProposedAction.ForRequest("api", "/orders/latest/refund?x=1"), new ProposedAction(ActionKind.Queue, "q", "q"));
+        ProposedAction[] all = [.. Question.Actions, ProposedAction.ForRequest("api", "/new"), link, queue];
 
         Assert.Equal([Products], all.Where(saved.Allows));
-        Assert.DoesNotContain(all, saved.IsOpen);
-        Assert.Equal([Refund, ProposedAction.CacheMisses], all.Where(action => !(saved with { AllowsRest = true }).Allows(action)));
+        Assert.Equal([queue], all.Where(saved.IsOpen));
+        Assert.Equal([Refund, ProposedAction.CacheMisses, link], all.Where(action => !(saved with { AllowsRest = true }).Allows(action)));
     }
 
     [Theory]
@@ -51,7 +52,7 @@ public sealed class DrillAnswerTests : IDisposable
     [InlineData("utf-16")]
     public void An_edited_file_can_have_comments_and_any_Unicode_encoding(string encoding)
     {
-        const string text = "// Reviewed\r\n{ \"Version\": 1, \"requests\": { \"api GET /refund\": true, }, }\r\n";
+        const string text = "// Reviewed\r\n{ \"Version\": 1, \"requests\": { \"api GET /orders/{number}/refund\": true, }, }\r\n";
         File.WriteAllText(FilePath, text, Encoding.GetEncoding(encoding));
 
         Assert.True(AnswerFile.Read(FilePath).Allows(Refund));

@@ -63,6 +63,7 @@ public sealed class DrillCommandTests
     public async Task The_command_succeeds_only_if_there_was_something_to_watch()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api"));
+        application.SaveAnswer(""" "discardChanges": true """);
 
         var quiet = await application.ExecuteAsync("scenarios=failover", "requests=/quiet, /missing");
         var busy = await application.ExecuteAsync("scenarios=failover", "requests=GET /orders");

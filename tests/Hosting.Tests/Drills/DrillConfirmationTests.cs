@@ -51,10 +51,11 @@ public sealed class DrillConfirmationTests : IDisposable
         await using var application = await StartAsync();
 
         var report = await application.DrillAsync(
-            [DrillScenario.EmptyRestart], drill => (drill.IsConfirmed, drill.RecoveryTimeout) = (true, TimeSpan.FromSeconds(20)));
+            [DrillScenario.EmptyRestart, DrillScenario.Failover],
+            drill => (drill.IsConfirmed, drill.RecoveryTimeout) = (true, TimeSpan.FromSeconds(20)));
 
         report.AssertPassed();
-        Message.Names($"{report}", "deleted its queued jobs");
+        Message.Names($"{report}", "empty-restart deleted its queued jobs", "may depend on the jobs: INCR on paid");
     }
 
     [Fact]

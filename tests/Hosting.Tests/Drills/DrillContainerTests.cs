@@ -27,7 +27,7 @@ public sealed class DrillContainerTests
                 cache.AddOrders("api", "consumer", "fixed");
             });
             await application.Cache.Nodes[0].AskAsync("SET", "kept", "1");
-            application.SaveAnswer(""" "queues": {}, "discardChanges": true """);
+            application.SaveAnswer(""" "discardChanges": true """);
 
             // Each command of "fresh" opens a connection, which the drill identifies with 'docker inspect'. On a busy machine, that takes
             // too long for the short baseline of the other tests.

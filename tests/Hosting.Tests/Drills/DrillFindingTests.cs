@@ -21,7 +21,7 @@ public sealed class DrillFindingTests
             cache.AddOrders("fixed", "consumer", "subscriber", "fixed");
         });
         await application.Cache.Nodes[0].AskAsync("SET", "customer:ann@example.com", "secret-value");
-        application.SaveAnswer(""" "queues": {}, "discardChanges": true """);
+        application.SaveAnswer(""" "discardChanges": true """);
 
         var report = await application.DrillAsync(
             [DrillScenario.DemotedPrimary, DrillScenario.EmptyRestart],

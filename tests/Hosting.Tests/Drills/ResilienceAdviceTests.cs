@@ -95,7 +95,6 @@ public sealed class ResilienceAdviceTests
     [InlineData("GET /products/{name}", "product:")]
     [InlineData("GET /pages/{name}", "product:shirt")]
     [InlineData("GET /{product}", "product-", "product-shirt")]
-    [InlineData("GET /movies/{id}/cast", "movies:", "movies:*:cast")]
     public void The_route_shows_where_the_prefix_ends(string request, string expected, string name = "product:shirt")
     {
         var key = new KeyUse(name, name, RedisLibrary.DistributedCache, IsFilled: true);

@@ -8,9 +8,9 @@ const form = /** @type {HTMLFormElement} */ (byId('drill-question'));
 export const hideQuestion = () => form.reset();
 
 /**
- * Shows a question. Resolves to the indexes of the allowed actions, or to null if the user cancels.
+ * Shows a question. Resolves to the IDs of the allowed actions, or to null if the user cancels.
  * @param {DrillQuestion} question
- * @returns {Promise<number[] | null>}
+ * @returns {Promise<string[] | null>}
  */
 export function askQuestion({ actions, warning }) {
   const boxes = actions.map(() => html('input', { type: 'checkbox', checked: true }));
@@ -30,7 +30,7 @@ export function askQuestion({ actions, warning }) {
     form.onsubmit = form.onreset = event => {
       event.preventDefault();
       form.hidden = true;
-      resolve(event.type === 'submit' ? boxes.flatMap((box, index) => (box.checked ? [index] : [])) : null);
+      resolve(event.type === 'submit' ? actions.filter((_, index) => boxes[index].checked).map(action => action.id) : null);
     };
   });
 }

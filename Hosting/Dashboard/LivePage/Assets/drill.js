@@ -63,10 +63,10 @@ export function showDrills(views) {
  * @param {object} options
  */
 async function start(path, options) {
-  let { question } = await request('POST', path, options);
-  while (question) {
-    const allowed = await askQuestion(question);
-    ({ question } = allowed ? await request('POST', `${path}/answer`, { arguments: options, question: question.id, allowed }) : {});
+  const { question } = await request('POST', path, options);
+  const allowed = question && await askQuestion(question);
+  if (allowed) {
+    await request('POST', `${path}/answer`, { arguments: options, allowed });
   }
 }
 
