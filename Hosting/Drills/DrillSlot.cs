@@ -48,6 +48,10 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
             : topology.Plan.Membership.IsRetired ? $"{topology.Name} was retired by a migration."
             : null);
 
+    /// <summary>Starts a drill whose question no user can answer.</summary>
+    public Task<Task<DrillReport>> StartAsync(Action<DrillOptions>? configure, ILogger logger, CancellationToken cancellationToken) =>
+        StartAsync(configure, prompt: null, logger, cancellationToken);
+
     /// <summary>Starts a drill.</summary>
     /// <param name="configure">Changes the options after the AppHost's own callbacks have run, or null.</param>
     /// <param name="prompt">Asks the user what the drill may do, or null if no user can answer.</param>

@@ -27,7 +27,7 @@ public static class DrillRunner
                 $"The application has no Redis resource '{name}' with fault injection. "
                 + "Call WithFaultInjection(), and start the application.");
         var logger = slot.Topology.Services.CreateLogger(slot.Topology.Resource);
-        var running = await slot.StartAsync(configure, prompt: null, logger, cancellationToken).ConfigureAwait(false);
+        var running = await slot.StartAsync(configure, logger, cancellationToken).ConfigureAwait(false);
         var report = await running.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return report;

@@ -1,4 +1,3 @@
-using RedisLib;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Confirming;
@@ -55,7 +54,7 @@ internal sealed class Drill
             RecoveryTimeout = options.RecoveryTimeout.TotalSeconds,
             SettleTime = Math.Min(
                 Math.Max(TotalSettleTime / _scenarios.Length, SettleTime.Min), SettleTime.MaxBaselines * options.Baseline.TotalSeconds),
-            FailsOver = topology.Resource.Mode != RedisMode.MasterReplica,
+            FailsOver = topology.Plan.DataNodes.Count > 1 && !topology.Resource.NeedsOperator,
             Apps = [.. apps.Where(app => app.IsJudged).Select(app => app.Timeline)],
         });
         Progress = new(new ReportBuilder(topology.Name, infos, _judge, options), clock, announce);
