@@ -34,7 +34,7 @@ internal sealed class TopologyOmissions(RedisTopologyResource topology)
         [nameof(TopologySettings.UseDataVolumes)] = ("WithDataVolume", null),
         [nameof(RedisTopologyResource.PasswordParameter)] = ("WithPassword", null),
         [nameof(TopologySettings.Tls)] = ("WithTls", null),
-        [nameof(TopologySettings.Users)] = ("WithUser (and AsUser)", null),
+        [nameof(TopologySettings.Users)] = ("WithUser", null),
         [nameof(TopologySettings.SpareNodes)] = ("WithSpareNodes", null),
         [nameof(TopologySettings.Backup)] = ("PublishWithBackup (or PublishWithBackupVolume)", null),
         [nameof(TopologySettings.Monitoring)] = ("PublishWithMonitoring", null),

@@ -51,7 +51,8 @@ public static class RedisTopologyUserExtensions
 
     /// <summary>Gets a resource that connects to the topology as the specified ACL user, for use with <c>WithReference</c>.</summary>
     /// <remarks>
-    /// The app receives the same environment variables as for the topology itself, but with this user's name and password.
+    /// The app receives the same environment variables as for the topology itself, but with this user's name and password. Publishing fails
+    /// if the topology becomes Azure Managed Redis or existing servers, which don't have the user.
     /// </remarks>
     /// <param name="builder">The topology resource builder.</param>
     /// <param name="name">The name of a user that was added with <see cref="WithUser"/>.</param>
@@ -63,7 +64,17 @@ public static class RedisTopologyUserExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var user = builder.Resource.Settings.Users.Find(one => one.Name == name) ?? throw new DistributedApplicationException(
             $"{builder.Resource.Name} has no user '{name}'. Add the user with {nameof(WithUser)} first.");
-        return builder.ApplicationBuilder.CreateResourceBuilder(new UserConnection(builder.Resource, user));
+        var connection = new UserConnection(builder.Resource, user);
+        if (builder.Resource.Publication is not null)
+        {
+            builder.ApplicationBuilder.OnBeforeStart((starting, _) =>
+            {
+                connection.ValidatePublication(starting.Model);
+                return Task.CompletedTask;
+            });
+        }
+
+        return builder.ApplicationBuilder.CreateResourceBuilder(connection);
     }
 
     private static string ToParameterName(string name) => name.Replace('_', '-').ToLowerInvariant();
