@@ -62,6 +62,20 @@ internal sealed class ServiceReader(IServiceProvider services, PublicationLog lo
         return programs;
     }
 
+    /// <summary>Returns a resource's environment variables as the AppHost declares them.</summary>
+    public async Task<Dictionary<string, PublishedValue>> ReadVariablesAsync(IResource resource, CancellationToken cancellationToken)
+    {
+        var context = new EnvironmentCallbackContext(_execution, resource, cancellationToken: cancellationToken);
+        foreach (var annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
+        {
+            await annotation.Callback(context).ConfigureAwait(false);
+        }
+
+        return context.EnvironmentVariables
+            .Where(one => log.Target == PublishingTargets.Kubernetes || !KubernetesValue.IsKubernetesOnly(one.Value))
+            .ToDictionary(one => one.Key, one => Values.Read(one.Value), StringComparer.Ordinal);
+    }
+
     private static T? Last<T>(IResource resource) => resource.Annotations.OfType<T>().LastOrDefault();
 
     private static IEnumerable<WaitAnnotation> GetWaits(IResource resource) => resource.Annotations.OfType<WaitAnnotation>();
@@ -103,15 +117,7 @@ internal sealed class ServiceReader(IServiceProvider services, PublicationLog lo
 
     private async Task<Dictionary<string, PublishedValue>> ReadEnvironmentAsync(IResource resource, CancellationToken cancellationToken)
     {
-        var context = new EnvironmentCallbackContext(_execution, resource, cancellationToken: cancellationToken);
-        foreach (var annotation in resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
-        {
-            await annotation.Callback(context).ConfigureAwait(false);
-        }
-
-        var variables = context.EnvironmentVariables
-            .Where(one => log.Target == PublishingTargets.Kubernetes || !KubernetesValue.IsKubernetesOnly(one.Value))
-            .ToDictionary(one => one.Key, one => Values.Read(one.Value), StringComparer.Ordinal);
+        var variables = await ReadVariablesAsync(resource, cancellationToken).ConfigureAwait(false);
         foreach (var endpoint in PublishedEndpoint.GetAll(resource).Where(endpoint => endpoint.IsTlsRemoved))
         {
             log.Info(

@@ -14,7 +14,7 @@ internal sealed partial class ValueReader(Func<IResource, string> getImage, Publ
     public const int HttpsPort = 443;
     private const int HttpPort = 80;
 
-    private bool IsForAzure => log.Target == PublishingTargets.ContainerApps;
+    private bool IsForAzure => log.Target is PublishingTargets.ContainerApps or PublishingTargets.Azd;
 
     public PublishedValue Read(object? value) => new([.. GetParts(value).Where(part => part is not "")]);
 
@@ -26,6 +26,9 @@ internal sealed partial class ValueReader(Func<IResource, string> getImage, Publ
         ConnectionStringReference reference => GetParts(reference.Resource.ConnectionStringExpression),
         KubernetesValue choice when log.Target == PublishingTargets.Kubernetes => GetParts(choice.OnKubernetes),
         IResourceWithConnectionString resource => GetParts(resource.ConnectionStringExpression),
+
+        // azd resolves the addresses of the apps that it generates.
+        EndpointReference or EndpointReferenceExpression or ContainerPortReference when log.Target == PublishingTargets.Azd => [value],
         EndpointReference endpoint => GetParts(endpoint, EndpointProperty.Url),
         EndpointReferenceExpression endpoint => GetParts(endpoint.Endpoint, endpoint.Property),
         HostUrl host => [host.Url],

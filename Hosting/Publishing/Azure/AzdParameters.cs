@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
@@ -12,6 +13,8 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 internal static partial class AzdParameters
 {
     private const string Folder = ".azure";
+    private const string ConfigurationFile = "config.json";
+    private const string VariablesFile = ".env";
 
     /// <summary>
     /// Returns the environment variable that azd reads a parameter from, such as <c>AZURE_MY_CACHE_CONNECTIONSTRING</c> for
@@ -28,6 +31,39 @@ internal static partial class AzdParameters
     /// <param name="parameter">The parameter name.</param>
     public static string? FindFile(string directory, string parameter) =>
         GetEnvironments(directory).SelectMany(environment => FindFiles(environment, parameter)).FirstOrDefault();
+
+    /// <summary>Throws if the user has set a parameter in one place, but azd would use another value from another place.</summary>
+    /// <remarks>The current azd environment is unknown, so this method throws only if all environments have the conflict.</remarks>
+    /// <exception cref="DistributedApplicationException">azd would ignore a value.</exception>
+    public static void RejectHiddenValue(IConfiguration configuration, string parameter)
+    {
+        var shell = configuration[GetVariableName(parameter)];
+        var conflicts = GetEnvironments(configuration["AppHost:Directory"]!).Select(one => FindConflict(one, parameter, shell)).ToArray();
+        if (conflicts.Length > 0 && conflicts.All(conflict => conflict is not null))
+        {
+            throw new DistributedApplicationException($"{parameter}: {conflicts[0]} Remove the one that you don't want.");
+        }
+    }
+
+    private static string? FindConflict(string environment, string parameter, string? shell)
+    {
+        var (variable, file) = (GetVariableName(parameter), ReadVariables(environment));
+        var configured = ReadConfiguration(environment, parameter)?.ToString();
+        var isGenerated = configured is not null
+            && (configured.StartsWith("vault://", StringComparison.Ordinal) || Placeholder.IsMatch(configured));
+
+        // azd uses the first of these places that has the parameter, even if the value is empty.
+        (string Place, string? Value)[] places =
+        [
+            ($"{variable} in {Path.Combine(environment, VariablesFile)}",
+                file.Names.Contains(variable, StringComparer.Ordinal) ? file.GetValue(variable) ?? string.Empty : null),
+            ($"the shell variable {variable}", shell),
+            ($"the value in {Path.Combine(environment, ConfigurationFile)}", isGenerated ? null : configured),
+        ];
+        var used = places.FirstOrDefault(place => place.Value is not null);
+        return places.Where(place => !string.IsNullOrEmpty(place.Value) && place.Value != used.Value)
+            .Select(hidden => $"azd would ignore {hidden.Place}, because {used.Place} takes precedence.").FirstOrDefault();
+    }
 
     /// <summary>
     /// Returns the azd environment directories in the nearest <c>.azure</c> directory, searching upward from the AppHost directory.
@@ -48,21 +84,24 @@ internal static partial class AzdParameters
 
     private static IEnumerable<string> FindFiles(string environment, string parameter)
     {
-        var configFile = Path.Combine(environment, "config.json");
-        if (File.Exists(configFile)
-            && JsonNode.Parse(File.ReadAllText(configFile))?["infra"]?["parameters"]?[parameter.Replace('-', '_')] is not null)
+        if (ReadConfiguration(environment, parameter) is not null)
         {
-            yield return configFile;
+            yield return Path.Combine(environment, ConfigurationFile);
         }
 
-        var variables = Path.Combine(environment, ".env");
-        if (File.Exists(variables)
-            && new VariableFile(File.ReadAllText(variables), hasQuotes: true)
-                .Filled.Contains(GetVariableName(parameter), StringComparer.Ordinal))
+        if (ReadVariables(environment).Filled.Contains(GetVariableName(parameter), StringComparer.Ordinal))
         {
-            yield return variables;
+            yield return Path.Combine(environment, VariablesFile);
         }
     }
+
+    private static JsonNode? ReadConfiguration(string environment, string parameter) =>
+        Path.Combine(environment, ConfigurationFile) is var file && File.Exists(file)
+            ? JsonNode.Parse(File.ReadAllText(file))?["infra"]?["parameters"]?[parameter.Replace('-', '_')]
+            : null;
+
+    private static VariableFile ReadVariables(string environment) =>
+        new(Path.Combine(environment, VariablesFile) is var file && File.Exists(file) ? File.ReadAllText(file) : "", hasQuotes: true);
 
     [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex WordBoundary();

@@ -3,11 +3,10 @@ using Aspire.Hosting.Publishing;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>
-/// Represents the Container Apps environment that hosts an application's nodes and apps, and defines the manifest expressions for its
-/// outputs.
+/// Adds the Container Apps environment that hosts an application's nodes and apps, and defines the manifest expressions for its outputs.
 /// </summary>
 /// <remarks>This replaces the environment that azd generates, which has no virtual network and therefore can't mount NFS shares.</remarks>
-internal sealed class AzureEnvironment : Resource
+internal static class AzureEnvironment
 {
     /// <summary>The maximum length of a container app's name.</summary>
     public const int MaxNameLength = 32;
@@ -34,20 +33,14 @@ internal sealed class AzureEnvironment : Resource
     /// </remarks>
     private const string DashboardUrl = $"https://aspire-dashboard.ext.{Domain}";
 
-    private AzureEnvironment()
-        : base("redisenvironment")
-    {
-    }
-
     /// <summary>Adds the Container Apps environment to the application model.</summary>
     public static void AddTo(DistributedApplicationModel model, PublicationLog log)
     {
-        var environment = new AzureEnvironment();
-        environment.Annotations.Add(new ManifestPublishingCallbackAnnotation(async context =>
+        var environment = new ManifestEntry("redisenvironment", async context =>
         {
             await KnownParameters.FillAsync(model, context, log).ConfigureAwait(false);
             await WriteAsync(context).ConfigureAwait(false);
-        }));
+        });
 
         // Insert the environment first, so that its callback fills in the known parameters before any other manifest entry is written.
         // They can't be filled in now because Aspire adds its role assignments later.
@@ -58,9 +51,6 @@ internal sealed class AzureEnvironment : Resource
     /// Writes the environment's Bicep file and manifest entry. The empty <c>userPrincipalId</c> parameter tells azd not to generate its own
     /// environment.
     /// </summary>
-    private static Task WriteAsync(ManifestPublishingContext context)
-    {
-        context.TryAddDependentResources(SecretsDigest.Salt);
-        return BicepEntry.WriteAsync(context, File, BicepText.Read(File), [new("userPrincipalId", string.Empty)], DashboardUrl);
-    }
+    private static Task WriteAsync(ManifestPublishingContext context) =>
+        BicepEntry.WriteAsync(context, File, BicepText.Read(File), [new("userPrincipalId", string.Empty)], DashboardUrl);
 }

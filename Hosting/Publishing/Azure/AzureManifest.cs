@@ -1,4 +1,5 @@
 using Aspire.Hosting.Publishing;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Publishing.Application;
@@ -14,6 +15,7 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 internal static class AzureManifest
 {
     private const string ManagedFile = "managed-redis.bicep";
+    private const string SizeFile = "managed-redis-size.bicep";
 
     /// <summary>Writes a topology's manifest entry.</summary>
     public static Task WriteAsync(RedisTopologyResource topology, ManifestPublishingContext context)
@@ -38,7 +40,7 @@ internal static class AzureManifest
 
     /// <summary>
     /// Validates the application for Azure. If any topology has its own nodes, adds a Container Apps environment and assigns all apps to
-    /// it.
+    /// it. Also adds the <see cref="SecretStore"/> if the application needs it.
     /// </summary>
     /// <remarks>
     /// All validation must happen here. If an exception is thrown while the manifest is being written, the AppHost still exits with code 0,
@@ -57,11 +59,21 @@ internal static class AzureManifest
             starting.Services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category),
             NeedsOwnEnvironment(model) ? PublishingTargets.ContainerApps : PublishingTargets.Azd);
         ResourceOmissions.Report(model, log);
-        if (log.Target == PublishingTargets.Azd)
+        var store = log.Target == PublishingTargets.Azd
+            ? await AzdApps.PrepareAsync(model, starting.Services, log, cancellationToken).ConfigureAwait(false)
+            : await PrepareOwnEnvironmentAsync(starting, log, cancellationToken).ConfigureAwait(false);
+        var sizes = model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.Managed is not null)
+            .SelectMany(topology => new[] { ManagedRedisParameters.CreateSku(topology), ManagedRedisParameters.CreateLocation(topology) });
+        foreach (var parameter in store.Secrets.Where(SecretStore.IsGenerated).Concat(sizes))
         {
-            return;
+            AzdParameters.RejectHiddenValue(starting.Services.GetRequiredService<IConfiguration>(), parameter.Name);
         }
+    }
 
+    private static async Task<SecretStore> PrepareOwnEnvironmentAsync(
+        BeforeStartEvent starting, PublicationLog log, CancellationToken cancellationToken)
+    {
+        var model = starting.Model;
         foreach (var topology in GetTopologiesWithNodes(model))
         {
             if (topology.ContainerAppsError is { } error)
@@ -75,14 +87,19 @@ internal static class AzureManifest
 
         var services = await new ServiceReader(starting.Services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false);
         ValidateNames(services.Select(service => service.HostName));
+        var store = new SecretStore(
+            GetTopologiesWithNodes(model).Select(topology => TopologyDeployment.Create(topology)),
+            services.SelectMany(service => service.Environment.Values.Concat(service.Arguments)));
         foreach (var service in services)
         {
             var annotations = model.Resources.Single(resource => resource.Name == service.Name).Annotations;
-            annotations.Add(new DeploymentTargetAnnotation(CreateTarget(service, log)));
+            annotations.Add(new DeploymentTargetAnnotation(CreateTarget(service, store, log)));
             annotations.Add(new EnvironmentCallbackAnnotation(context => RemoveVaultSecrets(context.EnvironmentVariables)));
         }
 
+        store.AddTo(model, log);
         AzureEnvironment.AddTo(model, log);
+        return store;
     }
 
     private static bool HasComputeEnvironment(DistributedApplicationModel model) =>
@@ -101,15 +118,13 @@ internal static class AzureManifest
     private static Task WriteManagedAsync(
         RedisTopologyResource topology, ManagedRedis managed, bool hasVault, ManifestPublishingContext context)
     {
-        var (sku, location) = (ManagedRedisParameters.CreateSku(topology), ManagedRedisParameters.CreateLocation(topology));
-        context.TryAddDependentResources(sku);
-        context.TryAddDependentResources(location);
+        var size = AddSize(topology, context);
         List<KeyValuePair<string, string>> parameters =
         [
-            new("topology", topology.Name),
+            new("name", $"{{{size.Name}.outputs.name}}"),
             new("clusteringPolicy", managed.ClusteringPolicy),
-            new("redisSku", sku.ValueExpression),
-            new("redisLocation", location.ValueExpression),
+            new("sku", $"{{{size.Name}.outputs.sku}}"),
+            new("region", $"{{{size.Name}.outputs.region}}"),
         ];
         if (hasVault)
         {
@@ -120,6 +135,25 @@ internal static class AzureManifest
             ? topology.ConnectionStringExpression.ValueExpression
             : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true";
         return BicepEntry.WriteAsync(context, ManagedFile, BicepText.Read(ManagedFile), parameters, connectionString);
+    }
+
+    /// <summary>Adds the manifest entry that selects the size and region of an Azure Managed Redis instance.</summary>
+    private static ManifestEntry AddSize(RedisTopologyResource topology, ManifestPublishingContext context)
+    {
+        var (sku, location) = (ManagedRedisParameters.CreateSku(topology), ManagedRedisParameters.CreateLocation(topology));
+        context.TryAddDependentResources(sku);
+        context.TryAddDependentResources(location);
+        KeyValuePair<string, string>[] parameters =
+        [
+            new("topology", topology.Name),
+            new("redisSku", sku.ValueExpression),
+            new("redisLocation", location.ValueExpression),
+            new("unsetLength", $"{Placeholder.Length}"),
+        ];
+        var size = new ManifestEntry(
+            $"{topology.Name}-redis-size", entry => BicepEntry.WriteAsync(entry, SizeFile, BicepText.Read(SizeFile), parameters));
+        context.TryAddDependentResources(size);
+        return size;
     }
 
     /// <summary>Writes the manifest entry and Bicep file for a topology's nodes.</summary>
@@ -135,11 +169,6 @@ internal static class AzureManifest
         var parameters = new BicepParameters();
         var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, parameters));
         var connectionString = topology.ConnectionStringExpression.ValueExpression;
-        foreach (var secret in deployment.Secrets.Values)
-        {
-            context.TryAddDependentResources(secret);
-        }
-
         if (isBuilt)
         {
             context.Writer.WriteString("type", "container.v1");
@@ -182,16 +211,11 @@ internal static class AzureManifest
         }
     }
 
-    private static ContainerAppTarget CreateTarget(PublishedService service, PublicationLog log)
+    /// <summary>Creates the container app that a project or container is deployed to.</summary>
+    private static ManifestEntry CreateTarget(PublishedService service, SecretStore store, PublicationLog log)
     {
         var parameters = new BicepParameters();
-        var text = ServiceApp.Write(service, parameters, log);
-        var target = new ContainerAppTarget($"{service.Name}-app");
-        target.Annotations.Add(new ManifestPublishingCallbackAnnotation(
-            context => BicepEntry.WriteAsync(context, $"{service.Name}.bicep", text, parameters.Values)));
-        return target;
+        var text = ServiceApp.Write(service, store, parameters, log);
+        return new($"{service.Name}-app", context => BicepEntry.WriteAsync(context, $"{service.Name}.bicep", text, parameters.Values));
     }
-
-    /// <summary>Represents the container app that a project or container is deployed to.</summary>
-    private sealed class ContainerAppTarget(string name) : Resource(name);
 }

@@ -5,7 +5,9 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// <summary>
 /// Converts a service's values to Bicep expressions and collects the resource declarations that the expressions depend on.
 /// </summary>
-internal sealed class BicepValues(BicepParameters parameters)
+/// <param name="parameters">The collection that receives the file's parameters.</param>
+/// <param name="stored">The parameters whose values come from the <see cref="SecretStore"/>.</param>
+internal sealed class BicepValues(BicepParameters parameters, IEnumerable<ParameterResource> stored)
 {
     /// <summary>A prefix that makes azd resolve a Key Vault reference to the secret's value instead of its URL.</summary>
     /// <remarks>
@@ -13,13 +15,13 @@ internal sealed class BicepValues(BicepParameters parameters)
     /// </remarks>
     private const string VaultValuePrefix = "value:";
 
-    private readonly SortedSet<string> _caches = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _declarations = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Gets the Bicep declarations of the referenced Azure Managed Redis instances. The expressions fetch the access keys from these
-    /// resources at deployment time, so the keys aren't written to any file.
+    /// Gets the Bicep declarations of the secret store and the referenced Azure Managed Redis instances. The expressions fetch secrets from
+    /// these resources at deployment time, so the secrets aren't written to any file.
     /// </summary>
-    public string Declarations => string.Concat(_caches);
+    public string Declarations => string.Concat(_declarations);
 
     public static bool IsSecret(PublishedValue value) => value.Parts.Any(IsSecret);
 
@@ -32,6 +34,23 @@ internal sealed class BicepValues(BicepParameters parameters)
         && GetVaultReference(only) is { } reference
         ? $"keyVaultUrl: {parameters.Declare(reference)}, identity: {identity}"
         : $"value: {Write(value)}";
+
+    /// <summary>Returns the Bicep expression that reads a parameter's value from the <see cref="SecretStore"/>.</summary>
+    public string WriteStored(string parameter)
+    {
+        // The type definitions mark a job's secret values as write-only, although listSecrets returns them.
+        _declarations.Add($$"""
+
+            resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+              name: {{parameters.Declare(SecretStore.JobName)}}
+            }
+
+            #disable-next-line BCP077
+            var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
+
+            """);
+        return $"stored['{SecretStore.GetSecretName(parameter)}']";
+    }
 
     /// <summary>
     /// Returns the manifest expression if the part is a Key Vault secret reference, such as <c>{vault.secrets.key}</c>; otherwise, null.
@@ -65,6 +84,7 @@ internal sealed class BicepValues(BicepParameters parameters)
     private string Write(object part) => part switch
     {
         UriPart encoded => $"uriComponent({Write(encoded.Part)})",
+        ParameterResource parameter when stored.Any(secret => secret.Name == parameter.Name) => WriteStored(parameter.Name),
         IngressDomain => parameters.Declare(AzureEnvironment.Domain),
         ManagedRedisValue { IsSecret: true } secret => Write(secret),
         _ when GetVaultReference(part) is { } reference =>
@@ -76,7 +96,7 @@ internal sealed class BicepValues(BicepParameters parameters)
     {
         // The suffix prevents a topology named 'app' or 'location' from colliding with other identifiers in the file.
         var redis = $"{BicepText.ToIdentifier(secret.Topology.Name)}_redis";
-        _caches.Add($$"""
+        _declarations.Add($$"""
 
             resource {{redis}} 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
               name: {{parameters.Declare($"{{{secret.Topology.Name}.outputs.name}}")}}

@@ -25,12 +25,11 @@ internal static class KnownParameters
     {
         foreach (var resource in model.Resources.OfType<IResourceWithParameters>())
         {
-            if (resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault()?.Callback is not { } write)
+            if (!await DiscoverAsync(resource, context).ConfigureAwait(false))
             {
                 continue;
             }
 
-            await DiscoverParametersAsync(write, context).ConfigureAwait(false);
             foreach (var (name, _) in resource.Parameters.Where(parameter => parameter.Value is null or "").ToArray())
             {
                 if (Values.TryGetValue(name, out var value))
@@ -52,10 +51,17 @@ internal static class KnownParameters
     /// Writes a resource's manifest entry to a null stream to discover its parameters. Aspire adds the well-known parameters only when it
     /// generates the template.
     /// </summary>
-    private static async Task DiscoverParametersAsync(Func<ManifestPublishingContext, Task> write, ManifestPublishingContext context)
+    /// <returns>Whether the resource has a manifest entry.</returns>
+    public static async Task<bool> DiscoverAsync(IResourceWithParameters resource, ManifestPublishingContext context)
     {
+        if (resource.Annotations.OfType<ManifestPublishingCallbackAnnotation>().LastOrDefault()?.Callback is not { } write)
+        {
+            return false;
+        }
+
         using var discarded = new Utf8JsonWriter(Stream.Null);
         discarded.WriteStartObject();
         await write(new(context.ExecutionContext, context.ManifestPath, discarded, context.CancellationToken)).ConfigureAwait(false);
+        return true;
     }
 }

@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 internal static class NodeApps
 {
     /// <summary>Returns the name of the container app secret for an environment variable. Secret names must be lowercase.</summary>
-    private static string GetSecretName(string variable) => variable.ToLowerInvariant().Replace('_', '-');
+    public static string GetSecretName(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
     private static string GetImage(RedisTopologyResource topology, bool isBuilt, BicepParameters parameters) =>
         isBuilt ? parameters.Declare($"{{{topology.Name}.containerImage}}")
@@ -31,11 +31,10 @@ internal static class NodeApps
     }
 
     /// <summary>Generates the container apps for a group of nodes. Every Bicep identifier is prefixed with the group's name.</summary>
-    private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters)
+    private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters, BicepValues values)
     {
         var name = BicepText.ToIdentifier(group.Name);
-        var secrets = topology.Secrets.Select(secret =>
-            (Variable: secret.Key, Value: parameters.Declare(secret.Value.ValueExpression, isSecret: true))).ToArray();
+        var secrets = topology.Secrets.Select(secret => (Variable: secret.Key, Value: values.WriteStored(secret.Value.Name))).ToArray();
         var ports = group.Ports;
         var image = GetImage(topology.Topology, isBuilt, parameters);
         var (identityLine, registryLines) = isBuilt ? WriteRegistryAccess(parameters) : (string.Empty, string.Empty);
@@ -125,7 +124,7 @@ internal static class NodeApps
                       command: [{{string.Join(", ", group.Command().Select(BicepText.Quote))}}]
                       env: [
                         { name: '{{NodeGroup.NameVariable}}', value: node }
-                        {{SecretsDigest.WriteVariable($"{name}_secrets", parameters)}}
+                        {{SecretsDigest.WriteVariable($"{name}_secrets", values)}}
             {{telemetryLine}}{{variableLines}}          ]
                       resources: { cpu: json('0.5'), memory: '1Gi' }
                       // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
@@ -159,10 +158,11 @@ internal static class NodeApps
     {
         var environment = parameters.Declare(AzureEnvironment.EnvironmentName);
         var storage = parameters.Declare(AzureEnvironment.StorageName);
-        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters)));
+        var values = new BicepValues(parameters, topology.Secrets.Values);
+        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters, values)));
         return $$"""
             // Deploys each node of {{topology.Topology.Name}} as a container app with its own file share.
-            {{parameters}}
+            {{parameters}}{{values.Declarations}}
             resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
               name: {{environment}}
             }

@@ -17,7 +17,7 @@ internal static class ServiceApp
     /// <summary>The environment variable that tells the Azure SDKs which user-assigned identity to use.</summary>
     private const string ClientIdVariable = "AZURE_CLIENT_ID";
 
-    public static string Write(PublishedService service, BicepParameters parameters, PublicationLog log)
+    public static string Write(PublishedService service, SecretStore store, BicepParameters parameters, PublicationLog log)
     {
         if (service.PersistentVolumes.Any())
         {
@@ -27,7 +27,7 @@ internal static class ServiceApp
         }
 
         ReportOmissions(service, log);
-        var values = new BicepValues(parameters);
+        var values = new BicepValues(parameters, store.Secrets);
         var (registry, identity) = (parameters.Declare(AzureEnvironment.Registry), parameters.Declare(AzureEnvironment.IdentityId));
 
         // Sort the managed Redis password and URI last so that the other secrets keep their indexes.
@@ -50,7 +50,7 @@ internal static class ServiceApp
 
         if (secrets.Length > 0)
         {
-            environment.Add(SecretsDigest.WriteVariable("secrets", parameters));
+            environment.Add(SecretsDigest.WriteVariable("secrets", values));
         }
 
         var arguments = string.Join(", ", service.Arguments.Select(values.Write));

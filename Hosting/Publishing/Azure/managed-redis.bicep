@@ -1,8 +1,8 @@
 // Deploys an Azure Managed Redis instance in place of a topology's nodes.
 param location string = resourceGroup().location
 
-@description('The name of the topology.')
-param topology string
+@description('The name of the instance.')
+param name string
 
 @description('The clustering policy: NoCluster or OSSCluster. The policy cannot be changed after deployment.')
 param clusteringPolicy string
@@ -10,20 +10,17 @@ param clusteringPolicy string
 @description('The key vault that stores the connection string, password and URI. Empty if the apps read the access key directly.')
 param keyVaultName string = ''
 
-@description('The SKU. The default is the smallest size. See the Azure Managed Redis documentation for other sizes.')
-param sku string = 'Balanced_B0'
+@description('The SKU, as selected by managed-redis-size.bicep.')
+param sku string
 
-@description('The SKU that the azd environment selects. Empty for the value of the sku parameter.')
-param redisSku string = ''
-
-@description('The region of the instance. Empty for the region of the other resources. The region cannot be changed after deployment.')
-param redisLocation string = ''
+@description('The region of the instance, as selected by managed-redis-size.bicep.')
+param region string = location
 
 resource redis 'Microsoft.Cache/redisEnterprise@2025-07-01' = {
-  name: take('${topology}-${uniqueString(resourceGroup().id)}', 60)
-  location: empty(redisLocation) ? location : redisLocation
+  name: name
+  location: region
   sku: {
-    name: empty(redisSku) ? sku : redisSku
+    name: sku
   }
   properties: {
     minimumTlsVersion: '1.2'

@@ -108,28 +108,83 @@ public sealed class AzdManifestTests : IDisposable
         Assert.Equal("{cache-image.value}", (string?)_project.Entries["cache"]!["params"]!["cache_image_value"]);
     }
 
-    /// <summary>azd generates invalid Bicep for a parameter that has a default value and a hyphen in its name.</summary>
+    /// <summary>azd would save a constant default in its environment, where it would hide a shell variable.</summary>
     [Fact]
-    public async Task The_parameters_of_a_managed_instance_have_names_that_are_bicep_identifiers()
+    public async Task The_parameters_of_a_managed_instance_have_the_documented_variables_and_no_constant_default()
     {
         await _project.PublishAsync(builder => builder.AddRedisSentinel("My-Cache"));
 
-        var names = _project.Entries.Where(entry => entry.Value!["inputs"]?["value"]?["default"]?["value"] is not null)
-            .Select(entry => entry.Key).ToArray();
-        Assert.Equal(["mycacheRedisSku", "mycacheRedisLocation"], names);
-        Assert.Equal(["AZURE_MYCACHE_REDIS_SKU", "AZURE_MYCACHE_REDIS_LOCATION"], names.Select(AzdParameters.GetVariableName));
+        var parameters = _project.Entries.Where(entry => (string?)entry.Value!["type"] == "parameter.v0").ToArray();
+        Assert.Equal(
+            ["AZURE_MYCACHE_REDIS_SKU", "AZURE_MYCACHE_REDIS_LOCATION"], parameters.Select(one => AzdParameters.GetVariableName(one.Key)));
+        Assert.All(parameters, one => Assert.NotNull(one.Value!["inputs"]!["value"]!["default"]!["generate"]));
+    }
+
+    [Theory]
+    [InlineData("AZURE_CACHE_REDIS_SKU=\"\"", "AZURE_CACHE_REDIS_SKU", "vault://1/2", "ignore the shell variable AZURE_CACHE_REDIS_SKU")]
+    [InlineData("AZURE_RAFT_PASSWORD=\"hidden1\"", "AZURE_RAFT_PASSWORD", "vault://1/2", "ignore the shell variable AZURE_RAFT_PASSWORD")]
+    [InlineData("AZURE_RAFT_PASSWORD=\"hidden1\"", "OTHER", "hidden3", "config.json, because AZURE_RAFT_PASSWORD in")]
+    [InlineData("AZURE_RAFT_PASSWORD=\"hidden1\"", "OTHER", "vault://1/2", null)]
+    [InlineData("", "AZURE_RAFT_PASSWORD", "hidden2", null)]
+    public async Task A_value_that_azd_would_ignore_fails_the_apphost(string saved, string shell, string configured, string? expected)
+    {
+        var environment = Directory.CreateDirectory(Path.Combine(_project.AppHostDirectory, ".azure", "production")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(environment, ".env"), saved);
+        await File.WriteAllTextAsync(
+            Path.Combine(environment, "config.json"), $$"""{ "infra": { "parameters": { "raft_password": "{{configured}}" } } }""");
+
+        var error = await Record.ExceptionAsync(() => _project.PublishAsync(builder =>
+        {
+            builder.Configuration[shell] = "hidden2";
+            builder.AddRedisSentinel("cache");
+            builder.AddRedisRaft("raft");
+        }));
+
+        Assert.Equal(expected is null, error is null);
+        Assert.Contains(expected ?? string.Empty, error?.Message ?? string.Empty, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", error?.Message ?? string.Empty, StringComparison.Ordinal);
+    }
+
+    /// <summary>azd names a secret after its variable, with hyphens in place of underscores.</summary>
+    [Fact]
+    public async Task An_app_that_azd_generates_gets_a_hyphenated_connection_string_once()
+    {
+        await _project.PublishAsync(builder => builder.AddContainer("shop", "shop").WithReference(builder.AddRedisSentinel("my-cache")));
+
+        var names = _project.Entries["shop"]!["env"]!.AsObject().Select(variable => variable.Key);
+        Assert.Equal(["ConnectionStrings__my-cache"], names.Where(name => name.StartsWith("ConnectionStrings", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("manifest", false, "Azure Managed Redis")]
+    [InlineData("manifest", true, "existing servers")]
+    [InlineData("compose", true, "existing servers")]
+    [InlineData("kubernetes", true, "existing servers")]
+    public async Task An_ACL_user_is_rejected_if_the_published_servers_lack_it(string target, bool isExisting, string expected)
+    {
+        using var application = new PublishedApp();
+
+        var error = await Assert.ThrowsAsync<DistributedApplicationException>(() => application.PublishAsync(target, builder =>
+        {
+            var cache = builder.AddRedisSentinel("cache").WithUser("shop", "+get");
+            builder.AddContainer("shop", "shop").WithReference(cache.AsUser("shop"));
+            if (isExisting)
+            {
+                cache.PublishAsConnectionString();
+            }
+        }));
+
+        Assert.StartsWith("cache: AsUser(\"shop\") can't be published", error.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task The_salt_of_the_digest_is_a_generated_secret()
+    public async Task An_ACL_user_that_only_an_excluded_app_references_is_accepted()
     {
-        await _project.PublishAsync(builder => builder.AddRedisServer("cache").PublishAsContainer());
+        await _project.PublishAsync(builder => builder.AddContainer("shop", "shop").ExcludeFromManifest()
+            .WithReference(builder.AddRedisSentinel("cache").WithUser("shop", "+get").AsUser("shop")));
 
-        var salt = _project.Entries["redisenvironment-salt"]!["inputs"]!["value"]!;
-        Assert.True((bool)salt["secret"]!);
-        Assert.InRange((int)salt["default"]!["generate"]!["minLength"]!, 22, 100);
-        var bicep = await File.ReadAllTextAsync(_project.GetPath(_project.Entries["cache"]!["path"]));
-        Assert.Contains("@secure()\nparam redisenvironment_salt_value", bicep, StringComparison.Ordinal);
+        Assert.Equal("managed-redis.bicep", (string?)_project.Entries["cache"]!["path"]);
     }
 
     [Fact]

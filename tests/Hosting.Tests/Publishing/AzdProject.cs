@@ -1,27 +1,28 @@
-using System.Text;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Publishing.Azure;
 using TestServers;
 
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// Publishes a manifest and interprets it the way azd does. <see cref="EvaluateAsync"/> resolves the parameters of every Bicep file and
-/// uses the Bicep CLI to compute the resulting Azure resources offline.
+/// Represents one machine's copy of an azd project. It publishes a manifest, and resolves the parameters of its Bicep files as azd does.
 /// </summary>
 internal sealed partial class AzdProject : IDisposable
 {
-    private const string ResourceGroup = "/subscriptions/00000000-0000-0000-0000-000000000001/resourceGroups/rg-test";
-
     private readonly PublishedApp _application = new();
     private readonly TemporaryDirectory _appHost = new();
 
     /// <summary>Gets the resources in the manifest, keyed by name.</summary>
     public JsonObject Entries { get; private set; } = [];
 
-    /// <summary>Gets the values of azd parameters. A parameter that isn't listed has its default, or <c>value-of-NAME</c>.</summary>
+    /// <summary>
+    /// Gets the parameter values in azd's configuration. A missing one is generated and added, or else is <c>value-of-NAME</c>.
+    /// </summary>
     public Dictionary<string, string> Parameters { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Gets the parameter values from <c>azd env set</c>, which only provisioning reads.</summary>
+    public Dictionary<string, string> Variables { get; } = new(StringComparer.Ordinal);
 
     public string AppHostDirectory => _appHost.Path;
 
@@ -63,43 +64,34 @@ internal sealed partial class AzdProject : IDisposable
         {
             foreach (var text in GetValues(entry!["env"]).Append((string?)entry["connectionString"] ?? string.Empty))
             {
-                Resolve(text, service: name);
+                Resolve(text, service: name, azure: null);
             }
         }
     }
 
-    /// <summary>
-    /// Returns the resources that <c>azd up</c> would deploy, keyed by the part of the resource ID after <c>providers/</c>.
-    /// </summary>
-    public async Task<IReadOnlyDictionary<string, JsonNode>> EvaluateAsync()
+    /// <summary>Does what <c>azd up</c> does, and returns a copy of the resulting resources.</summary>
+    public async Task<IReadOnlyDictionary<string, JsonNode>> UpAsync(AzureMock azure)
     {
-        using var folder = new TemporaryDirectory();
-        var main = new StringBuilder();
-        foreach (var (name, entry) in Entries)
+        var pending = Entries.Where(entry => (string?)entry.Value!["type"] == "azure.bicep.v0").ToList();
+        while (pending.Count > 0)
         {
-            var deployment = entry!["deployment"];
-            if ((deployment ?? entry) is var module && (string?)module["type"] == "azure.bicep.v0")
-            {
-                // The Bicep CLI doesn't evaluate expressions that depend on secure parameters.
-                var text = await File.ReadAllTextAsync(GetPath(module["path"]));
-                await File.WriteAllTextAsync(Path.Combine(folder.Path, $"{name}.bicep"), WithoutSecureParameters(text));
-                main.Append(BuildModule(name, module["params"]!.AsObject(), isService: deployment is not null));
-            }
+            var next = pending.First(entry => !GetValues(entry.Value!["params"]).SelectMany(text => Reference().Matches(text))
+                .Any(match => pending.Exists(other => other.Key == match.Groups["name"].Value)));
+            pending.Remove(next);
+            await DeployAsync(azure, next.Key, next.Value!, service: null);
         }
 
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "main.bicep"), main.ToString());
-        await File.WriteAllTextAsync(Path.Combine(folder.Path, "main.bicepparam"), "using 'main.bicep'\n");
-        await Tool.RunAsync(
-            TargetTools.Bicep,
-            ["snapshot", "main.bicepparam", "--subscription-id", ResourceGroup.Split('/')[2], "--resource-group", "rg-test",
-                "--location", "westus"],
-            folder.Path);
-        var snapshot = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder.Path, "main.snapshot.json")))!;
-        Assert.Empty(snapshot["diagnostics"]!.AsArray());
-        return snapshot["predictedResources"]!.AsArray().ToDictionary(
-            resource => ((string)resource!["id"]!).Replace($"{ResourceGroup}/providers/", string.Empty, StringComparison.Ordinal),
-            resource => resource!,
-            StringComparer.Ordinal);
+        await DeployAsync(azure);
+        return new Dictionary<string, JsonNode>(azure.Resources, StringComparer.Ordinal);
+    }
+
+    /// <summary>Does what <c>azd env refresh</c> and <c>azd deploy</c> do for the services that have a Bicep file.</summary>
+    public async Task DeployAsync(AzureMock azure)
+    {
+        foreach (var (name, entry) in Entries.Where(entry => entry.Value!["deployment"] is not null))
+        {
+            await DeployAsync(azure, name, entry!["deployment"]!, service: name);
+        }
     }
 
     public void Dispose()
@@ -110,33 +102,52 @@ internal sealed partial class AzdProject : IDisposable
 
     private static IEnumerable<string> GetValues(JsonNode? map) => map?.AsObject().Select(pair => (string)pair.Value!) ?? [];
 
-    private static string WithoutSecureParameters(string bicep) => bicep.Replace("@secure()\n", string.Empty, StringComparison.Ordinal);
-
     /// <summary>Matches a manifest expression such as <c>{cache.outputs.hostName}</c>.</summary>
     [GeneratedRegex(@"\{(?<name>[\w-]+)\.(?<kind>\w+)\.?(?<member>[\w.-]*)\}", RegexOptions.None, matchTimeoutMilliseconds: 5000)]
     private static partial Regex Reference();
 
-    private string BuildModule(string name, JsonObject parameters, bool isService)
+    private async Task DeployAsync(AzureMock azure, string name, JsonNode module, string? service)
     {
-        var lines = parameters.Select(pair => $"    {pair.Key}: '{Resolve((string)pair.Value!, isService ? name : null)}'\n");
-        return $"module {BicepText.ToIdentifier(name)} '{name}.bicep' = {{\n  name: '{name}'\n"
-            + $"  params: {{\n{string.Concat(lines)}  }}\n}}\n";
+        var parameters = new JsonObject();
+        foreach (var (key, value) in module["params"]!.AsObject())
+        {
+            var text = (string)value!;
+            var match = Reference().Match(text);
+            parameters[key] = match.Value == text && match.Groups["kind"].Value == "outputs"
+                ? azure.Outputs[match.Groups["name"].Value]![match.Groups["member"].Value]!.DeepClone()
+                : key is "keyVaultName" or "containerAppEnvironmentId" && text is "" && AzdCreatesEnvironment ? $"{key}-of-{name}"
+                : Resolve(text, service, azure);
+        }
+
+        await azure.DeployAsync(name, await File.ReadAllTextAsync(GetPath(module["path"])), parameters);
     }
 
-    /// <summary>Converts a manifest value to the contents of a Bicep string literal.</summary>
+    private string GetParameter(string name, JsonNode? defaults)
+    {
+        if (defaults?["generate"] is { } rules)
+        {
+            var alphabet = (bool?)rules["upper"] == false ? "abcdefgh01234567" : "abcdefghABCDEFGH01234567";
+            Parameters.TryAdd(name, RandomNumberGenerator.GetString(alphabet, (int)rules["minLength"]!));
+        }
+
+        return Parameters.GetValueOrDefault(name) ?? (string?)defaults?["value"] ?? $"value-of-{name}";
+    }
+
+    /// <summary>Replaces the expressions in a manifest value.</summary>
     /// <param name="text">The manifest value.</param>
     /// <param name="service">The service that is being deployed, or null during provisioning.</param>
-    private string Resolve(string text, string? service) => Reference().Replace(text, match =>
+    /// <param name="azure">The resource group that has the outputs, or null to check only that the expressions are valid.</param>
+    private string Resolve(string text, string? service, AzureMock? azure) => Reference().Replace(text, match =>
     {
         var (name, member) = (match.Groups["name"].Value, match.Groups["member"].Value);
         var entry = Entries[name] ?? throw new InvalidOperationException($"The manifest has no resource for {match.Value}.");
         return ((string?)entry["type"], match.Groups["kind"].Value) switch
         {
-            ("parameter.v0", "value") => Parameters.GetValueOrDefault(name)
-                ?? (string?)entry["inputs"]?["value"]?["default"]?["value"] ?? $"value-of-{name}",
-            ("annotated.string", "value") => Resolve((string)entry["value"]!, service),
-            (_, "connectionString") => Resolve((string)entry["connectionString"]!, service),
-            ("azure.bicep.v0", "outputs") => $"${{{BicepText.ToIdentifier(name)}.outputs.{member}}}",
+            ("parameter.v0", "value") when service is null && Variables.TryGetValue(name, out var value) => value,
+            ("parameter.v0", "value") => GetParameter(name, entry["inputs"]?["value"]?["default"]),
+            ("annotated.string" or "value.v0", "value") => Resolve((string)entry["value"]!, service, azure),
+            (_, "connectionString") => Resolve((string)entry["connectionString"]!, service, azure),
+            ("azure.bicep.v0", "outputs") => azure is null ? member : (string)azure.Outputs[name]![member]!,
             ("azure.bicep.v0", "secretOutputs") when AzdCreatesEnvironment && (string?)entry["params"]!["keyVaultName"] is "" => member,
             ("azure.bicep.v0", "secrets") when service is not null =>
                 match.Value == text ? $"https://{name}.example/secrets/{member}" : $"value-of-{member}",

@@ -1,18 +1,24 @@
 using System.Text.Json.Nodes;
+using static Hosting.Tests.Publishing.AzureMock;
 
 namespace Hosting.Tests.Publishing;
 
 /// <summary>Evaluates the published Bicep files and verifies the resulting Azure resources.</summary>
 public sealed class AzureResourceTests : IDisposable
 {
-    /// <summary>The result of <c>uniqueString</c> for the resource group in <see cref="AzdProject"/>.</summary>
+    /// <summary>The result of <c>uniqueString</c> for the resource group in <see cref="AzureMock"/>.</summary>
     private const string Token = "bbgjgjhmd2odg";
 
     private const string Identity = $"userAssignedIdentities/mi-{Token}";
 
     private readonly AzdProject _project = new();
+    private readonly AzureMock _azure = new();
 
-    public void Dispose() => _project.Dispose();
+    public void Dispose()
+    {
+        _project.Dispose();
+        _azure.Dispose();
+    }
 
     [Fact]
     [Trait("Duration", "Long")]
@@ -21,7 +27,7 @@ public sealed class AzureResourceTests : IDisposable
         await _project.PublishAsync(builder => builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null)
             .WithReference(builder.AddRedisRaft("raft")).WithReference(builder.AddRedisCluster("cluster")));
 
-        var resources = await _project.EvaluateAsync();
+        var resources = await _project.UpAsync(_azure);
 
         AssertStableNames(resources);
         var dashboard = resources[$"Microsoft.App/managedEnvironments/cae-{Token}/dotNetComponents/aspire-dashboard"];
@@ -48,7 +54,7 @@ public sealed class AzureResourceTests : IDisposable
             builder.AddRedisCluster("cluster");
         });
 
-        var resources = await _project.EvaluateAsync();
+        var resources = await _project.UpAsync(_azure);
 
         AssertStableNames(resources);
         Assert.Equal("registry.example/raftnode:1.0", (string?)GetApp(resources, "raft-1")["template"]!["containers"]![0]!["image"]);
@@ -56,28 +62,37 @@ public sealed class AzureResourceTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task Parameters_change_the_size_and_region_of_one_managed_instance_without_a_prompt()
+    public async Task A_managed_instance_keeps_its_size_and_region_until_a_parameter_changes_them()
     {
-        await _project.PublishAsync(builder =>
+        static void Add(IDistributedApplicationBuilder builder)
         {
             builder.AddRedisCluster("moved");
             builder.AddRedisSentinel("unchanged");
-            builder.AddRedisRaft("raft");
-        });
-        _project.Parameters["movedRedisSku"] = "Balanced_B1";
-        _project.Parameters["movedRedisLocation"] = "eastus2";
-
-        var resources = await _project.EvaluateAsync();
+        }
 
         (string? Sku, string? Location) Describe(string name)
         {
-            var instance = resources[$"Microsoft.Cache/redisEnterprise/{name}-{Token}"];
+            var instance = _azure.Resources[$"Microsoft.Cache/redisEnterprise/{name}-{Token}"];
             return ((string?)instance["sku"]!["name"], (string?)instance["location"]);
         }
 
+        using var teammate = new AzdProject();
+        await _project.PublishAsync(Add);
+        await teammate.PublishAsync(Add);
+        _project.Variables["movedRedisSku"] = "Balanced_B10";
+        _project.Variables["movedRedisLocation"] = "eastus2";
+
+        await _project.UpAsync(_azure);
+        await teammate.UpAsync(_azure);
+
         Assert.Empty(_project.Prompts);
-        Assert.Equal(("Balanced_B1", "eastus2"), Describe("moved"));
+        Assert.Equal(("Balanced_B10", "eastus2"), Describe("moved"));
         Assert.Equal(("Balanced_B0", "westus"), Describe("unchanged"));
+
+        teammate.Variables["movedRedisSku"] = "Balanced_B0";
+        await teammate.UpAsync(_azure);
+
+        Assert.Equal(("Balanced_B0", "eastus2"), Describe("moved"));
     }
 
     /// <summary>Azure Container Apps creates a new revision when an app's template changes, so this test compares the templates.</summary>
@@ -86,14 +101,13 @@ public sealed class AzureResourceTests : IDisposable
     [InlineData("raft-password", "raft-1 shop")]
     [InlineData("raft-raft-secret", "raft-1")]
     [InlineData("key", "shop")]
-    [InlineData("redisenvironment-salt", "raft-1 pair-1 shop")]
     public async Task A_changed_secret_creates_a_revision_of_exactly_the_apps_that_use_it(string parameter, string expected)
     {
         await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
-        var before = await _project.EvaluateAsync();
+        var before = await _project.UpAsync(_azure);
 
         _project.Parameters[parameter] = "changed-value";
-        var after = await _project.EvaluateAsync();
+        var after = await _project.UpAsync(_azure);
 
         Assert.Equal(expected, ChangedApps(before, after));
         Assert.All(
@@ -109,7 +123,7 @@ public sealed class AzureResourceTests : IDisposable
         await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
         await changed.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "200mb"));
 
-        Assert.Equal("pair-1", ChangedApps(await _project.EvaluateAsync(), await changed.EvaluateAsync()));
+        Assert.Equal("pair-1", ChangedApps(await _project.UpAsync(_azure), await changed.UpAsync(_azure)));
     }
 
     [Fact]
@@ -138,7 +152,7 @@ public sealed class AzureResourceTests : IDisposable
             });
         });
 
-        var resources = await _project.EvaluateAsync();
+        var resources = await _project.UpAsync(_azure);
 
         var role = resources.Single(one => one.Key.StartsWith("Microsoft.Authorization/", StringComparison.Ordinal)).Value["properties"]!;
         Assert.Matches($@"{Identity}'.*\.principalId", (string?)role["principalId"]);
@@ -153,14 +167,13 @@ public sealed class AzureResourceTests : IDisposable
     /// <summary>A parameter file saved by <c>azd infra gen</c> takes precedence over the parameters in the manifest.</summary>
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task An_app_deploys_with_a_saved_parameter_file_that_lacks_the_salt_and_the_client_id()
+    public async Task An_app_deploys_with_a_saved_parameter_file_that_lacks_the_client_id()
     {
         await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
         var parameters = _project.Entries["shop"]!["deployment"]!["params"]!.AsObject();
-        Assert.True(parameters.Remove("redisenvironment_salt_value"));
         Assert.True(parameters.Remove("redisenvironment_outputs_managed_identity_client_id"));
 
-        Assert.Contains("Microsoft.App/containerApps/shop", await _project.EvaluateAsync());
+        Assert.Contains("Microsoft.App/containerApps/shop", await _project.UpAsync(_azure));
     }
 
     private static void AddNodesAndApp(IDistributedApplicationBuilder builder, string maxMemory)
@@ -190,8 +203,6 @@ public sealed class AzureResourceTests : IDisposable
 
     private static JsonNode GetApp(IReadOnlyDictionary<string, JsonNode> resources, string name) =>
         resources[$"Microsoft.App/containerApps/{name}"]["properties"]!;
-
-    private static JsonNode FindByName(JsonNode? list, string? name) => list!.AsArray().Single(item => (string?)item!["name"] == name)!;
 
     private static string? GetVariable(JsonNode app, string name) =>
         (string?)FindByName(app["template"]!["containers"]![0]!["env"], name)["value"];

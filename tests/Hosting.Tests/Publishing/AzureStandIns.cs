@@ -27,7 +27,7 @@ internal class BicepStandIn : Resource, IResourceWithParameters
         context.Writer.WriteStartObject("params");
         foreach (var (key, value) in Parameters)
         {
-            context.Writer.WriteString(key, $"{value}");
+            context.Writer.WriteString(key, (value as IManifestExpressionProvider)?.ValueExpression ?? $"{value}");
         }
 
         context.Writer.WriteEndObject();

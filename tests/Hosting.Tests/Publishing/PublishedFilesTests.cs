@@ -112,7 +112,8 @@ public sealed class PublishedFilesTests
     private static string GetDirectory(string baseline, string file) => Path.Combine(
         GetSourceDirectory(),
         "Recorded",
-        file.EndsWith(ScriptExtension, StringComparison.Ordinal) || file is "managed-redis.bicep" or "redis-environment.bicep"
+        file.EndsWith(ScriptExtension, StringComparison.Ordinal)
+            || file is "managed-redis.bicep" or "managed-redis-size.bicep" or "redis-environment.bicep" or "redis-secrets-backup.bicep"
             ? "scripts"
             : baseline);
 
