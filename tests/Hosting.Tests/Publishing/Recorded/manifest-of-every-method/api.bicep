@@ -1,20 +1,24 @@
 // Deploys api as a container app.
 param location string = resourceGroup().location
 param api_containerimage string
-@secure()
-param own_password_value string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
 param redisenvironment_outputs_managed_identity_client_id string = ''
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
+
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
 
 var secrets = [
-  { name: 'value-5', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-  { name: 'value-6', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-  { name: 'value-9', value: own_password_value }
-  { name: 'value-10', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
+  { name: 'value-5', value: 'pair-1:6379,pair-2:6379,password=${stored['own-password']}' }
+  { name: 'value-6', value: 'pair-1:6379,pair-2:6379,password=${stored['own-password']}' }
+  { name: 'value-9', value: stored['own-password'] }
+  { name: 'value-10', value: 'redis://:${uriComponent(stored['own-password'])}@pair-1:6379' }
 ]
 
 resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
@@ -58,7 +62,7 @@ resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
             { name: 'MASTER_REPLICA_MODE', value: 'master-replica' }
             { name: 'MASTER_REPLICA_REGION', value: 'north' }
             { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(secrets)) }
           ]
           probes: [
             { type: 'Startup', httpGet: { path: '/alive', port: 15181, scheme: 'HTTP' }, initialDelaySeconds: 5, periodSeconds: 5, timeoutSeconds: 1, failureThreshold: 3, successThreshold: 1 }

@@ -1,11 +1,15 @@
 // Deploys each node of pair as a container app with its own file share.
 param location string = resourceGroup().location
-@secure()
-param own_password_value string
 param redisenvironment_outputs_azure_container_apps_environment_name string
 param redisenvironment_outputs_storage_name string
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
+
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
 
 resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
   name: redisenvironment_outputs_azure_container_apps_environment_name
@@ -79,7 +83,7 @@ END
 run "$@"
 '''
 var pair_secrets = [
-  { name: 'redis-password', value: own_password_value }
+  { name: 'redis-password', value: stored['own-password'] }
   { name: 'script', value: pair_script }
 ]
 
@@ -147,7 +151,7 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
           command: ['/bin/sh', '/topology/pair.sh']
           env: [
             { name: 'NODE', value: node }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(pair_secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(pair_secrets)) }
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
           ]
           resources: { cpu: json('0.5'), memory: '1Gi' }

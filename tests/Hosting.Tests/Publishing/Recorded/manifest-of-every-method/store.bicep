@@ -7,15 +7,19 @@ param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
 param redisenvironment_outputs_managed_identity_client_id string = ''
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
 param suffix_value string
-@secure()
-param token_value string
 param user_value string
 
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
+
 var secrets = [
-  { name: 'value-4', value: token_value }
+  { name: 'value-4', value: stored['token'] }
   { name: 'value-7', value: orders_connectionstring }
 ]
 
@@ -58,7 +62,7 @@ resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
             { name: 'API_TLS', value: 'True' }
             { name: 'API_ADMIN', value: 'http://api:8080' }
             { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(secrets)) }
           ]
         }
       ]

@@ -1,21 +1,25 @@
 // Deploys web as a container app.
 param location string = resourceGroup().location
-@secure()
-param own_password_value string
 param redisenvironment_outputs_azure_container_apps_environment_default_domain string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
 param redisenvironment_outputs_managed_identity_client_id string = ''
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
 param web_containerimage string
 
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
+
 var secrets = [
-  { name: 'value-3', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-  { name: 'value-4', value: 'pair-1:6379,pair-2:6379,password=${own_password_value}' }
-  { name: 'value-7', value: own_password_value }
-  { name: 'value-8', value: 'redis://:${uriComponent(own_password_value)}@pair-1:6379' }
+  { name: 'value-3', value: 'pair-1:6379,pair-2:6379,password=${stored['own-password']}' }
+  { name: 'value-4', value: 'pair-1:6379,pair-2:6379,password=${stored['own-password']}' }
+  { name: 'value-7', value: stored['own-password'] }
+  { name: 'value-8', value: 'redis://:${uriComponent(stored['own-password'])}@pair-1:6379' }
 ]
 
 resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
@@ -69,7 +73,7 @@ resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
             { name: 'PAY', value: 'https://pay.example/' }
             { name: 'services__pay__https__0', value: 'https://pay.example/' }
             { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(secrets)) }
           ]
         }
       ]

@@ -7,16 +7,13 @@ param cluster_outputs_name string
 param existing_connectionstring_value string
 @secure()
 param greeting_value string
-@secure()
-param group_password_value string
 param pair_outputs_hostname string
 param pair_outputs_name string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
 param redisenvironment_outputs_managed_identity_client_id string = ''
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
 param single_outputs_hostname string
 param single_outputs_name string
 param watched_outputs_hostname string
@@ -46,6 +43,13 @@ resource single_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   }
 }
 
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
+
 resource watched_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
   name: watched_outputs_name
 
@@ -60,9 +64,9 @@ var secrets = [
   { name: 'value-9', value: '${pair_redis.properties.hostName}:10000,ssl=true,password=${pair_redis::database.listKeys().primaryKey}' }
   { name: 'value-14', value: '${watched_redis.properties.hostName}:10000,ssl=true,password=${watched_redis::database.listKeys().primaryKey}' }
   { name: 'value-19', value: '${cluster_redis.properties.hostName}:10000,ssl=true,password=${cluster_redis::database.listKeys().primaryKey}' }
-  { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${group_password_value}' }
-  { name: 'value-27', value: group_password_value }
-  { name: 'value-28', value: 'redis://:${uriComponent(group_password_value)}@group-1:6379' }
+  { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${stored['group-password']}' }
+  { name: 'value-27', value: stored['group-password'] }
+  { name: 'value-28', value: 'redis://:${uriComponent(stored['group-password'])}@group-1:6379' }
   { name: 'value-32', value: existing_connectionstring_value }
   { name: 'value-33', value: single_redis::database.listKeys().primaryKey }
   { name: 'value-34', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
@@ -142,7 +146,7 @@ resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {
             { name: 'CLUSTER_PASSWORD', secretRef: 'value-39' }
             { name: 'CLUSTER_URI', secretRef: 'value-40' }
             { name: 'AZURE_CLIENT_ID', value: redisenvironment_outputs_managed_identity_client_id }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(secrets)) }
           ]
         }
       ]

@@ -1,13 +1,15 @@
 // Deploys each node of group as a container app with its own file share.
 param location string = resourceGroup().location
-@secure()
-param group_password_value string
-@secure()
-param group_raft_secret_value string
 param redisenvironment_outputs_azure_container_apps_environment_name string
 param redisenvironment_outputs_storage_name string
-@secure()
-param redisenvironment_salt_value string = newGuid()
+param redisstore_outputs_name string
+
+resource store 'Microsoft.App/jobs@2025-07-01' existing = {
+  name: redisstore_outputs_name
+}
+
+#disable-next-line BCP077
+var stored = toObject(store.listSecrets().value, secret => secret.name, secret => secret.value)
 
 resource environment 'Microsoft.App/managedEnvironments@2025-07-01' existing = {
   name: redisenvironment_outputs_azure_container_apps_environment_name
@@ -80,8 +82,8 @@ END
 run "$@"
 '''
 var group_secrets = [
-  { name: 'redis-password', value: group_password_value }
-  { name: 'peer-secret', value: group_raft_secret_value }
+  { name: 'redis-password', value: stored['group-password'] }
+  { name: 'peer-secret', value: stored['group-raft-secret'] }
   { name: 'script', value: group_script }
 ]
 
@@ -150,7 +152,7 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
           command: ['/bin/sh', '/topology/group.sh']
           env: [
             { name: 'NODE', value: node }
-            { name: 'SECRETS_DIGEST', value: guid(redisenvironment_salt_value, string(group_secrets)) }
+            { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(group_secrets)) }
             { name: 'OTEL_SERVICE_NAME', value: node }
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
             { name: 'PEER_SECRET', secretRef: 'peer-secret' }

@@ -1,0 +1,50 @@
+// Updates the application's secrets.
+param location string = resourceGroup().location
+@secure()
+param own_password_value string
+@secure()
+param redisenvironment_salt_value string
+@secure()
+param token_initial_value string
+@secure()
+param token_value string
+param containerAppEnvironmentId string
+param storeName string
+param backupName string
+#disable-next-line no-unused-params
+param earlierNodes array
+
+var unset = 131
+var salt = redisenvironment_salt_value
+var inputs = [
+  { name: 'redisenvironment-salt', variable: '', value: '', initial: salt, length: 0 }
+  {
+    name: 'own-password'
+    variable: 'AZURE_OWN_PASSWORD'
+    value: own_password_value
+    initial: ''
+    length: 0
+  }
+  {
+    name: 'token'
+    variable: 'AZURE_TOKEN'
+    value: token_value
+    initial: token_initial_value
+    length: 8
+  }
+]
+
+resource pair_node 'Microsoft.App/containerApps@2025-07-01' existing = if (contains(earlierNodes, 'pair-1')) {
+  name: 'pair-1'
+}
+
+var pair_names = {
+  'redis-password': 'own-password'
+}
+var pair_secrets = contains(earlierNodes, 'pair-1')
+  ? map(pair_node!.listSecrets().value, secret => { name: pair_names[?secret.name] ?? '', value: secret.value })
+  : []
+
+var deployed = flatten([pair_secrets])
+
+# <source redis-secrets.bicep>

@@ -1,0 +1,1 @@
+# <source managed-redis-size.bicep>

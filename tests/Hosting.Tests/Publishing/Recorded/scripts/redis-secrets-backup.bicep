@@ -1,0 +1,1 @@
+# <source redis-secrets-backup.bicep>
