@@ -1,4 +1,5 @@
 using ApiService;
+using ApiService.Access;
 using ApiService.Cache;
 using ApiService.Cluster;
 using ApiService.Documentation;
@@ -13,6 +14,7 @@ try
     var builder = WebApplication.CreateBuilder(args);
     builder.AddServiceDefaults();
     builder.AddDefaultAddress();
+    builder.AddAccess();
     builder.AddTopologies();
     builder.AddCache();
     builder.AddNearCache();
@@ -22,6 +24,7 @@ try
 
     await using var app = builder.Build();
     app.UseProblems();
+    app.UseAccess();
     app.MapDefaultEndpoints();
     app.MapCache();
     app.MapNearCache();

@@ -21,16 +21,18 @@ internal static class DocumentationExtensions
         openApi.CreateSchemaReferenceId = TextSchemas.ReferenceId;
         openApi.AddSchemaTransformer((schema, context, _) => TextSchemas.Apply(schema, context));
         openApi.AddOperationTransformer((operation, _, _) => Parameters.Apply(operation));
+        openApi.AddOperationTransformer((operation, context, _) => KeyRequirement.Apply(operation, context));
     });
 
+    /// <summary>Maps the pages. They need no key, because they contain no data and are where the user enters it.</summary>
     public static void MapDocumentation(this WebApplication app)
     {
-        app.MapOpenApi();
+        app.MapOpenApi().AllowAnonymous();
         app.MapSwaggerUI(PagePath, page =>
         {
             page.DocumentTitle = "Redis topologies";
             page.SwaggerEndpoint("/openapi/v1.json", "v1");
-        });
-        app.MapGet("/", () => TypedResults.LocalRedirect($"/{PagePath}")).ExcludeFromDescription();
+        }).AllowAnonymous();
+        app.MapGet("/", () => TypedResults.LocalRedirect($"/{PagePath}")).ExcludeFromDescription().AllowAnonymous();
     }
 }

@@ -28,7 +28,9 @@ internal static class NearCacheEndpoints
             .WithSummary("Reads a key through RedisLib's near cache and reports whether it was served locally or by a server.")
             .ProducesProblem(StatusCodes.Status409Conflict)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        routes.MapGet(PagePath, () => TypedResults.Stream(OpenPage(), "text/html; charset=utf-8")).ExcludeFromDescription();
+        routes.MapGet(PagePath, () => TypedResults.Stream(OpenPage(), "text/html; charset=utf-8"))
+            .ExcludeFromDescription()
+            .AllowAnonymous();
     }
 
     private static Stream OpenPage() =>

@@ -8,12 +8,15 @@ using RedisLib;
 
 namespace AppHost.Settings;
 
-/// <summary>Configures the port, the probes and the Redis client settings of the API.</summary>
+/// <summary>Configures the port, the key, the probes and the Redis client settings of the API.</summary>
 internal static class ApiSettings
 {
     private const string PortKey = "ApiPort";
     private const int DefaultPort = 5180;
     private const int MaxPort = 65_535;
+
+    /// <summary>The length of the generated key. This many letters and digits have about 180 bits of entropy.</summary>
+    private const int KeyLength = 32;
 
     /// <summary>
     /// The settings in the <c>Redis</c> section that are forwarded to the API. Addresses, passwords and TLS settings come from the topology
@@ -32,9 +35,25 @@ internal static class ApiSettings
         // Disable Aspire's proxy so that its overhead isn't included in measurements of the API's latency.
         var port = ReadPort(api.ApplicationBuilder);
         api.WithEndpoint("http", endpoint => (endpoint.Port, endpoint.IsProxied) = (port, false));
+        RestrictAccess(api);
         AddProbes(api);
         api.WithShortExportTimeout();
         ForwardRedisSettings(api, defaultMode);
+    }
+
+    /// <summary>Gives the published API a generated key. A local run needs none, because it serves only this machine.</summary>
+    private static void RestrictAccess(IResourceBuilder<ProjectResource> api)
+    {
+        var builder = api.ApplicationBuilder;
+        if (builder.ExecutionContext.IsRunMode)
+        {
+            api.WithEnvironment("Access__Local", "true");
+            return;
+        }
+
+        var key = builder.AddParameter("api-secret", new GenerateParameterDefault { MinLength = KeyLength, Special = false }, secret: true)
+            .WithDescription("The key that callers of the API send in the X-Api-Key header. Use at least 16 characters.");
+        api.WithEnvironment("Access__Key", key);
     }
 
     private static int ReadPort(IDistributedApplicationBuilder builder)

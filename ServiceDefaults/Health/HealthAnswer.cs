@@ -6,7 +6,7 @@ namespace ServiceDefaults.Health;
 
 /// <summary>The response from the health endpoints.</summary>
 /// <param name="Status">The worst status of any check: <c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
-/// <param name="Checks">The result of each check that ran.</param>
+/// <param name="Checks">The result of each check that ran. Empty for anonymous callers.</param>
 public sealed record HealthAnswer(string Status, IReadOnlyList<CheckAnswer> Checks)
 {
     internal static HealthAnswer From(HealthReport report) => new(

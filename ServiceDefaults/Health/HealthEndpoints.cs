@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -33,27 +34,32 @@ public static class HealthEndpoints
             .WithTags("health")
             .WithSummary("Checks readiness: whether all configured dependencies are available.")
             .Produces<HealthAnswer>(StatusCodes.Status503ServiceUnavailable)
+            .AllowAnonymous()
             .DisableHttpMetrics();
         routes.MapGet(LivePath, Live)
             .WithTags("health")
             .WithSummary("Checks liveness: whether the process is responsive.")
+            .AllowAnonymous()
             .DisableHttpMetrics();
     }
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Ready(
-        HealthCheckService checks, CancellationToken cancellationToken) => RunChecksAsync(checks, _ => true, cancellationToken);
+        HealthCheckService checks, ClaimsPrincipal user, CancellationToken cancellationToken) =>
+        RunChecksAsync(checks, _ => true, user, cancellationToken);
 
     private static Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> Live(
-        HealthCheckService checks, CancellationToken cancellationToken) =>
-        RunChecksAsync(checks, check => check.Tags.Contains(LiveTag), cancellationToken);
+        HealthCheckService checks, ClaimsPrincipal user, CancellationToken cancellationToken) =>
+        RunChecksAsync(checks, check => check.Tags.Contains(LiveTag), user, cancellationToken);
 
     private static async Task<Results<Ok<HealthAnswer>, JsonHttpResult<HealthAnswer>>> RunChecksAsync(
-        HealthCheckService checks, Func<HealthCheckRegistration, bool> predicate, CancellationToken cancellationToken)
+        HealthCheckService checks, Func<HealthCheckRegistration, bool> predicate, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         // Suppress instrumentation so that requests made by health checks don't each start a trace.
         using var suppression = SuppressInstrumentationScope.Begin();
         var report = await checks.CheckHealthAsync(predicate, cancellationToken);
-        var response = HealthAnswer.From(report);
+
+        // Anonymous callers get only the status, because the descriptions contain addresses and error messages.
+        var response = user.Identity is { IsAuthenticated: true } ? HealthAnswer.From(report) : new(report.Status.ToString(), []);
         return report.Status == HealthStatus.Unhealthy
             ? TypedResults.Json(response, HealthJson.Default.HealthAnswer, statusCode: StatusCodes.Status503ServiceUnavailable)
             : TypedResults.Ok(response);

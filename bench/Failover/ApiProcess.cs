@@ -26,6 +26,7 @@ internal sealed class ApiProcess : IAsyncDisposable
             UseShellExecute = false,
             RedirectStandardOutput = true,
         };
+        start.Environment["Access__Local"] = "true";
         start.Environment["Redis__Mode"] = mode.ToString();
         start.Environment["Redis__Client"] = client.ToString();
         start.Environment[$"ConnectionStrings__{ModeNames.Of(mode)}"] = connectionString;

@@ -37,6 +37,9 @@ public sealed partial class StartupTests
         "ConnectionStrings:master-replica",
         "127.0.0.1:1")]
     [InlineData("Redis:OperationTimeout", "Redis:OperationTimeout", "soon", "ConnectionStrings:master-replica", "127.0.0.1:1")]
+    [InlineData("Access:Key", "Access:Local", "", "ConnectionStrings:master-replica", "127.0.0.1:1")]
+    [InlineData("Access:Key", "Access:Key", "", "ConnectionStrings:master-replica", "127.0.0.1:1")]
+    [InlineData("Access:Key", "Access:Key", "short", "ConnectionStrings:master-replica", "127.0.0.1:1")]
     public async Task An_invalid_setting_fails_startup_with_one_line_that_names_the_setting(string named, params string[] settings)
     {
         using var api = ApiProcess.Start([.. settings.Chunk(2).Select(pair => (pair[0], pair[1]))]);
@@ -79,7 +82,7 @@ public sealed partial class StartupTests
     }
 
     [Fact]
-    public void The_launch_profile_sets_no_environment_variables()
+    public void The_launch_profile_only_declares_a_local_run()
     {
         var folder = Path.GetDirectoryName(typeof(StartupTests).Assembly.Location)!;
         while (!File.Exists(Path.Combine(folder, "aspire.sln")))
@@ -91,7 +94,7 @@ public sealed partial class StartupTests
 
         var profile = Assert.Single(settings.RootElement.GetProperty("profiles").EnumerateObject()).Value;
         Assert.Equal("http://localhost:5180", profile.GetProperty("applicationUrl").GetString());
-        Assert.False(profile.TryGetProperty("environmentVariables", out _));
+        Assert.Equal("Access__Local", Assert.Single(profile.GetProperty("environmentVariables").EnumerateObject()).Name);
     }
 
     private static string AssertOneLine(string text)

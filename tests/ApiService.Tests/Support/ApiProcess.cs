@@ -35,6 +35,7 @@ internal sealed class ApiProcess : IDisposable
             RedirectStandardError = true,
         };
         start.Environment["DOTNET_ENVIRONMENT"] = environment;
+        start.Environment["Access__Local"] = "true";
         foreach (var (setting, value) in settings)
         {
             start.Environment[setting.Replace(":", "__", StringComparison.Ordinal)] = value;

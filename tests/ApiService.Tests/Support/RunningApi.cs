@@ -29,6 +29,7 @@ internal sealed class RunningApi : WebApplicationFactory<Program>
 
         // Set the URL here because a port passed to the factory isn't applied until the service has begun to start.
         builder.UseSetting("urls", "http://127.0.0.1:0");
+        builder.UseSetting("Access:Local", "true");
         foreach (var (setting, value) in _settings)
         {
             builder.UseSetting(setting, value);

@@ -13,9 +13,10 @@ topologies=(master-replica sentinel cluster raft)
 need_dotnet
 [ -f AppHost/bin/Release/net10.0/AppHost.dll ] || build AppHost
 
-api() { curl --fail --silent --max-time 5 "http://127.0.0.1:$port/$1" "${@:2}"; }
+api() { curl --fail --silent --max-time 5 --header "$(key_header)" "http://127.0.0.1:$port/$1" "${@:2}"; }
 write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
 reads() { api "$1/cache?key=$2" | grep --quiet "\"value\":\"$2 of $1\""; }
+is_closed() { [ "$(curl --silent --max-time 5 --output /dev/null --write-out '%{http_code}' "http://127.0.0.1:$port/topologies")" = 401 ]; }
 all() { for topology in "${topologies[@]}"; do "$1" "$topology" "$2" || return; done; }
 
 # Prints the container ID of a topology's master. The API reports the master by either its service name or its IP address.
@@ -37,6 +38,7 @@ for topology in master-replica sentinel cluster; do redis+=("--Topologies:$topol
 prepare
 start
 check 'all topologies are healthy' api health
+check 'the API rejects a caller without the key' is_closed
 check 'each topology accepts a write' all write first
 for topology in "${topologies[@]}"; do
   master=$(master_of "$topology") || fail "$topology: no container matches the master that the API reports"

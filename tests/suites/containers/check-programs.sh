@@ -23,14 +23,16 @@ cp -r $recorded/compose-of-every-method "$work/compose"
 mkdir "$work/compose/scripts"
 expand_sources $recorded/scripts/pair.sh >"$work/compose/scripts/pair.sh"
 prepare
-echo 'services: { pair-2: { mem_limit: 1g } }' >>"$work/compose/docker-compose.override.yaml"
+key=key-$(openssl rand -hex 16)
+access="{ environment: { Access__Key: $key } }"
+echo "services: { pair-2: { mem_limit: 1g }, api: $access, web: $access }" >>"$work/compose/docker-compose.override.yaml"
 sed -i 's/^[A-Z]/export &/' "$work/compose/.env"
 sed -i 's/$/\r/' "$work/compose"/{.env,scripts/pair.sh,docker-compose.yaml}
 chmod a+r "$work/compose/scripts/pair.sh"
 
 prints() { [ "$("${@:2}")" = "$1" ]; }
 store() { docker exec every-method-store "$@"; }
-cache() { curl --fail --silent --max-time 5 "http://127.0.0.1:$1/master-replica/cache$2" "${@:3}"; }
+cache() { curl --fail --silent --max-time 5 --header "X-Api-Key: $key" "http://127.0.0.1:$1/master-replica/cache$2" "${@:3}"; }
 reads() { cache "$1" '?key=first' | grep --quiet '"value":"written"'; }
 
 start

@@ -15,6 +15,7 @@ fi
 compose() { (cd "$work/compose" && "${compose[@]}" "$@"); }
 clean_up() {
   [ ! -d "$work/compose" ] || compose down --volumes --timeout 1 >/dev/null 2>&1 || true
+  docker volume rm "$COMPOSE_PROJECT_NAME.owner" >/dev/null 2>&1 || true
   rm -rf "$work"
 }
 trap clean_up EXIT
@@ -41,6 +42,9 @@ check() {
   done
   printf 'Docker Compose: %s (%s s)\n' "$what" "$((SECONDS - began))"
 }
+
+# Prints the header that authenticates a request to the published sample API.
+key_header() { sed -n 's/^API_SECRET=/X-Api-Key: /p' "$work/compose/.env"; }
 
 # Sets each empty variable in .env to a random value, and binds published ports to the loopback address.
 prepare() {

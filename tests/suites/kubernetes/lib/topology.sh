@@ -113,6 +113,7 @@ is_spread() {
 # api PATH [CURL_OPTION...]: sends a request to the sample API.
 api() {
   in-cluster curl --silent --show-error --fail-with-body --max-time 20 "${@:2}" \
+    --header "X-Api-Key: $(sed -n 's/^API_SECRET=//p' "$files"/*.env)" \
     "http://$(k get service api --output 'jsonpath={.spec.clusterIP}:{.spec.ports[0].port}')$1"
 }
 api_health() { api /health | jq --raw-output .status; }
