@@ -4,6 +4,7 @@ using RaftNode.Network;
 using RaftNode.Persistence.Aof;
 using RaftNode.Persistence.Rdb;
 using RaftNode.Raft.Host;
+using RaftNode.Server.Configuration;
 using RaftNode.Server.Core;
 using RaftNode.Server.Features;
 using RaftNode.Server.Loop;
@@ -63,16 +64,20 @@ internal sealed class RedisServer : IDisposable
     /// <exception cref="RdbException">The RDB file is corrupt.</exception>
     /// <exception cref="AofException">The append-only file is corrupt.</exception>
     /// <exception cref="IOException">The port is in use, or the address isn't available on this machine.</exception>
+    /// <exception cref="ConfigurationException">A required password or group secret is missing.</exception>
     public void Open()
     {
         var start = _server.Time.GetTimestamp();
         _server.Log.Starting(_server.Configuration);
         _setup.Report(_server.Log);
         _server.Memory.Start();
+        RequiredCredentials.CheckSecret(_server.Configuration);
         foreach (var feature in _features)
         {
             feature.Open?.Invoke();
         }
+
+        RequiredCredentials.CheckPassword(_server.Settings, !_server.Authentication.HasNoPassword);
 
         // Exclude the commands that were replayed at startup from the statistics.
         _server.ResetStatistics();

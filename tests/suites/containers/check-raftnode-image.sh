@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the RaftNode image from its Dockerfile and checks that the container responds, becomes healthy, runs as a non-root user, serves
-# metrics, saves its data on shutdown and loads it again on restart.
+# Builds the RaftNode image from its Dockerfile and checks that the container requires a password, responds, becomes healthy, runs as a
+# non-root user, serves metrics, saves its data on shutdown and loads it again on restart.
 #   check-raftnode-image.sh [IMAGE]    checks an existing image instead of building one
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -43,11 +43,15 @@ is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$contain
 is_nobody_special() { [ "$(docker exec "$container" id -u)" = 999 ]; }
 has_metrics() { curl --fail --silent "http://127.0.0.1:$(port 9180)/metrics" | grep --quiet '^raftnode_clients_connected '; }
 has_ended_well() { [ "$(docker inspect --format '{{.State.ExitCode}}' "$container")" = 0 ]; }
+asks_for_password() { docker logs "$container" 2>&1 | grep --quiet 'Pass --requirepass'; }
 has_saved() { docker logs "$container" 2>&1 | grep --quiet 'DB saved on disk'; }
 
 [ $# -gt 0 ] || tests/suites/containers/build-project-images.sh RaftNode
 
 run
+check "it doesn't start without a password" asks_for_password
+docker rm --force "$container" >/dev/null
+run --protected-mode no
 check 'it replies to PING' ask PONG PING
 check 'it runs as a non-root user' is_nobody_special
 check 'it is healthy' is_healthy

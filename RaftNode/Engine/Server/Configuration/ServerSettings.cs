@@ -74,6 +74,9 @@ internal sealed class ServerSettings
     /// </summary>
     public bool IsProtected { get; set; } = true;
 
+    /// <summary>Gets or sets a value indicating whether the server checks its <see cref="RequiredCredentials"/> at startup.</summary>
+    public bool RequiresCredentials { get; set; }
+
     /// <summary>Gets or sets which clients can run the DEBUG command.</summary>
     public ProtectedAccess DebugAccess { get; set; } = ProtectedAccess.No;
 

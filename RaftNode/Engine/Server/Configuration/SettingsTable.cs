@@ -86,6 +86,10 @@ internal sealed class SettingsTable
                 Megabyte,
                 StoreSettings.StringBytesLimit),
             Setting.Flag("protected-mode", () => server.IsProtected, value => server.IsProtected = value),
+            Setting.Flag("require-credentials", () => server.RequiresCredentials, value => server.RequiresCredentials = value) with
+            {
+                IsImmutable = true,
+            },
             Setting.Number(
                 "stream-idmp-duration", () => store.Producers.Seconds, value => store.Producers = store.Producers with { Seconds = value },
                 1, ProducerLimits.MaxSeconds) with { WasIgnored = true },
