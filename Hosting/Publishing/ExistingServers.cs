@@ -13,12 +13,36 @@ internal static class ExistingServers
     public static string GetParameterName(RedisTopologyResource topology) => $"{topology.Name}-connectionstring";
 
     /// <summary>
-    /// Returns the reason for assuming that a topology uses existing servers, or null if there is no such reason. The text is inserted into
-    /// a log message.
+    /// Returns the reason why a topology uses existing servers by default, or null if it doesn't. The reason depends only on the AppHost's
+    /// code, so it's the same on every machine. The text is inserted into a log message.
     /// </summary>
-    public static string? FindReason(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
+    /// <remarks>
+    /// A compute environment may store the connection string where the AppHost can't see it, so one is assumed to exist. This doesn't apply
+    /// to an upgraded AddRedis resource, which never had a connection string parameter.
+    /// </remarks>
+    public static string? FindReason(IDistributedApplicationBuilder builder, RedisTopologyResource topology) =>
+        !topology.IsConverted && !topology.IsExcludedFromPublish() && ComputeEnvironments.GetAll(builder) is [var first, ..]
+            ? $"that is the default when the application has a compute environment ({first.Name})"
+            : null;
+
+    /// <summary>
+    /// Throws if this machine has a connection string for a topology that would get new servers by default. Using it would make the result
+    /// depend on the machine, and ignoring it would disconnect the apps from their data.
+    /// </summary>
+    /// <exception cref="DistributedApplicationException">A connection string is configured.</exception>
+    public static void RejectUndeclared(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
-        var parameter = GetParameterName(topology);
+        if (FindSetting(builder, GetParameterName(topology)) is { } setting)
+        {
+            throw new DistributedApplicationException(
+                $"{topology.Name}: {setting}, but the AppHost doesn't say to use existing servers, so another machine would deploy new, "
+                + "empty ones. To keep using the existing servers, call PublishAsConnectionString() on the topology. "
+                + "To deploy new servers, remove the setting, or call PublishAsContainer() or PublishAsAzureManagedRedis().");
+        }
+    }
+
+    private static string? FindSetting(IDistributedApplicationBuilder builder, string parameter)
+    {
         var isForAzure = PublishingSteps.IsWritingManifest(builder);
         string[] settings =
             [.. SecretParameter.GetKeys(parameter), .. isForAzure ? [AzdParameters.GetVariableName(parameter)] : Array.Empty<string>()];
@@ -27,15 +51,8 @@ internal static class ExistingServers
             return $"{setting} is set";
         }
 
-        if (isForAzure && AzdParameters.FindFile(builder.AppHostDirectory, parameter) is { } file)
-        {
-            return $"{parameter} is set in {file}";
-        }
-
-        // A compute environment may store the connection string where the AppHost can't see it, so assume that one exists.
-        // This doesn't apply to an upgraded AddRedis resource, which never had a connection string parameter.
-        return !topology.IsConverted && !topology.IsExcludedFromPublish() && ComputeEnvironments.GetAll(builder) is [var first, ..]
-            ? $"that is the default when the application has a compute environment ({first.Name})"
+        return isForAzure && AzdParameters.FindFile(builder.AppHostDirectory, parameter) is { } file
+            ? $"{parameter} is set in {file}"
             : null;
     }
 }

@@ -18,7 +18,7 @@ internal static class OutputDirectory
 
     public static void Write(string folder, IReadOnlyDictionary<string, string> files, PublicationLog log)
     {
-        Directory.CreateDirectory(folder);
+        IgnoreFile.Write(folder);
         foreach (var (name, text) in files)
         {
             var path = Path.Combine(folder, name);

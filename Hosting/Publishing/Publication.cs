@@ -148,11 +148,18 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// Finalizes how the topology is published, after the model is complete. Adds the nodes to the model if a compute environment publishes
     /// them.
     /// </summary>
-    /// <exception cref="DistributedApplicationException">The environment can't run the nodes.</exception>
+    /// <exception cref="DistributedApplicationException">
+    /// The environment can't run the nodes, or a connection string is configured but not declared.
+    /// </exception>
     public void Complete(PublicationLog log)
     {
         _finalReason = ExistingServersReason;
         _isComplete = true;
+        if (Existing is null && HasOwnServersOnAzure is null)
+        {
+            ExistingServers.RejectUndeclared(builder, topology);
+        }
+
         UpdateParameter();
         if (PublishingSteps.UsesEnvironments(builder))
         {

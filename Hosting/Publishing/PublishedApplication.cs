@@ -24,6 +24,9 @@ internal sealed record PublishedApplication(
     /// <summary>Gets the workload options of each topology and app, keyed by resource name.</summary>
     public required IReadOnlyDictionary<string, WorkloadOptions> Workloads { get; init; }
 
+    /// <summary>Gets the Kubernetes namespace, or null to use the namespace of kubectl's context.</summary>
+    public string? Namespace { get; init; }
+
     /// <summary>Reads the application model for the publishing target that <paramref name="log"/> specifies.</summary>
     /// <exception cref="DistributedApplicationException">Part of the application can't be published.</exception>
     public static async Task<PublishedApplication> ReadAsync(

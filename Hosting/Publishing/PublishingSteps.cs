@@ -20,6 +20,9 @@ internal static class PublishingSteps
     /// <summary>The configuration key that specifies which pipeline step to run.</summary>
     public const string StepSetting = "Pipeline:Step";
 
+    /// <summary>The configuration key that <c>--publisher</c> sets.</summary>
+    public const string PublisherSetting = "Publishing:Publisher";
+
     /// <summary>The publishing targets, keyed by publisher name. The name is also used for the target's output directory.</summary>
     private static readonly Dictionary<string, Target> Targets = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -43,13 +46,14 @@ internal static class PublishingSteps
             Action = context => RunAsync(context, name, Targets[name]),
             RequiredBySteps = [WellKnownPipelineSteps.Publish],
         }));
+        AddApplicationSteps(topology, () => CreateIgnoreSteps(builder));
         if (builder.Resources.OfType<RedisTopologyResource>().Any())
         {
             return;
         }
 
         // Select the publisher's step explicitly. Otherwise, Aspire runs every step, including deploy and destroy.
-        if (builder.Configuration["Publishing:Publisher"] is { } publisher && Targets.ContainsKey(publisher))
+        if (builder.Configuration[PublisherSetting] is { } publisher && Targets.ContainsKey(publisher))
         {
             builder.Configuration[StepSetting] ??= GetStepName(publisher);
         }
@@ -82,6 +86,24 @@ internal static class PublishingSteps
             || (builder.Configuration[StepSetting] == GetStepName(name) && environments.All(environment => environment.Name != name)));
     }
 
+    /// <summary>Returns a step for each Docker Compose environment that keeps its .env files, with the passwords, out of Git.</summary>
+    private static IEnumerable<PipelineStep> CreateIgnoreSteps(IDistributedApplicationBuilder builder)
+    {
+        var environments = ComputeEnvironments.GetAll(builder);
+        return environments.Where(ComposeEnvironment.Matches).Select(environment => new PipelineStep
+        {
+            Name = $"ignore-secrets-{environment.Name}",
+            Action = context =>
+            {
+                // Aspire gives each environment a subdirectory only if there are several.
+                var output = context.Services.GetRequiredService<IPipelineOutputService>();
+                IgnoreFile.Write(environments.Count > 1 ? output.GetOutputDirectory(environment) : output.GetOutputDirectory());
+                return Task.CompletedTask;
+            },
+            RequiredBySteps = [WellKnownPipelineSteps.Publish],
+        });
+    }
+
     private static string GetStepName(string target) => $"publish-{target.ToLowerInvariant()}";
 
     private static async Task RunAsync(PipelineStepContext context, string name, Target target)
@@ -90,7 +112,20 @@ internal static class PublishingSteps
         ResourceOmissions.Report(context.Model, log);
         var application = await PublishedApplication.ReadAsync(context.Model, context.Services, log, context.CancellationToken)
             .ConfigureAwait(false);
-        var folder = Path.Combine(context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), name);
+        var names = new EnvironmentNames(context.Services);
+        if (target.Kind == PublishingTargets.Compose)
+        {
+            application = application with { Name = names.Application };
+        }
+        else if (!names.IsProduction)
+        {
+            // Unlike 'aspire deploy', kubectl can't check who owns the objects that it replaces.
+            application = application with { Namespace = names.Application };
+            log.Info(names.Environment, $"Create this environment's namespace with 'kubectl create namespace {names.Application}'.");
+        }
+
+        var output = context.Services.GetRequiredService<IPipelineOutputService>();
+        var folder = Path.Combine(output.GetOutputDirectory(), names.AddSuffix(name));
         OutputDirectory.Write(folder, target.Write(application, log), log);
         HostingLog.Published(context.Logger, folder);
     }

@@ -31,7 +31,7 @@ public static class RedisTopologyPublishingExtensions
 
     /// <summary>
     /// Publishes the topology as an Azure Managed Redis instance when the application is deployed to Azure. This is the default, unless the
-    /// topology is a Raft group, a connection string for existing servers is configured, or the application has a compute environment.
+    /// topology is a Raft group or the application has a compute environment.
     /// </summary>
     /// <param name="builder">The topology resource builder.</param>
     /// <exception cref="DistributedApplicationException">Azure Managed Redis has no equivalent of the topology.</exception>

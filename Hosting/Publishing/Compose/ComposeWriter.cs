@@ -15,7 +15,9 @@ internal static class ComposeWriter
     public const string ProjectVariable = "COMPOSE_PROJECT_NAME";
 
     /// <summary>The grace period for a node to fail over, send remaining writes to its replicas and exit.</summary>
-    private const string StopGracePeriod = "40s";
+    public const string StopGracePeriod = "40s";
+
+    public const string RestartPolicy = "unless-stopped";
 
     /// <summary>The time that a server has to load its data before failed health checks mark it as unhealthy.</summary>
     private const string StartPeriod = "600s";
@@ -92,7 +94,7 @@ internal static class ComposeWriter
                     ("start_period", StartPeriod))),
                 ("labels", Yaml.Map((ScriptLabel, PublishedName.GetHash(group.Script)))),
                 ("stop_grace_period", StopGracePeriod),
-                ("restart", "unless-stopped"),
+                ("restart", RestartPolicy),
                 .. ComposeResources.Create(WorkloadSizes.GetFor(group, topology, application.Workloads[topology.Topology.Name])),
             ])
             : Yaml.Map(

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Publishing.Compose;
+using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
@@ -21,6 +22,8 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     public override string Description => $"Docker Compose project '{project.Name}'";
 
+    public string ProjectName => project.Name;
+
     /// <summary>Creates the target by locating Docker Compose and determining the project name.</summary>
     /// <exception cref="DistributedApplicationException">Docker Compose isn't installed.</exception>
     public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context)
@@ -39,7 +42,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
                 }
 
                 var folder = context.GetDirectory(Name);
-                var name = FindProjectName(Path.Combine(folder, ComposeWriter.EnvFile)) ?? context.ApplicationName;
+                var name = FindProjectName(Path.Combine(folder, ComposeWriter.EnvFile)) ?? context.Names.Application;
                 return new ComposeTarget(context, new ComposeProject(context.Tools, command, name.ToLowerInvariant(), folder));
             }
         }
@@ -50,6 +53,13 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>
         ComposeWriter.Write(application with { Name = project.Name }, log);
+
+    public override IEnumerable<string> GetObjects(PublishedApplication application) =>
+        application.Topologies.SelectMany(GetNodes).Concat(application.Services.Select(service => service.HostName));
+
+    /// <summary>Returns the project's record, which covers all of its services and volumes.</summary>
+    public override async Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects) =>
+        [await new ComposeOwnership(Context, project.Name, Folder).ReadAsync().ConfigureAwait(false)];
 
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Omissions;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
@@ -6,12 +7,6 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <summary>Implements <c>aspire deploy</c> and <c>aspire destroy</c> for applications that have no compute environment.</summary>
 internal static class Deployer
 {
-    /// <summary>
-    /// The file that keeps secrets out of source control. It's needed because the default output directory is inside the AppHost project.
-    /// </summary>
-    private const string IgnoreFile = ".gitignore";
-    private const string IgnoredFiles = "*.env\n.filled\n";
-
     /// <summary>Selects the deployment target and runs the checks that don't require resolved parameters or built images.</summary>
     public static async Task PrepareAsync(DeploymentContext context)
     {
@@ -30,6 +25,7 @@ internal static class Deployer
                 throw new DistributedApplicationException("There is nothing to deploy: the application publishes no nodes and no apps.");
             }
 
+            await CheckOwnerAsync(context, target, target.GetObjects(application)).ConfigureAwait(false);
             var values = new DeploymentValues(context, target, application, target.Write(application, log));
             values.LoadIntoConfiguration();
             values.RequireKnownSecrets(await target.FindDeployedAsync(application).ConfigureAwait(false));
@@ -48,18 +44,21 @@ internal static class Deployer
         var log = new PublicationLog(context.Logger, target.Kind) { IsDeployment = true };
         var application = await ReadAsync(context, log).ConfigureAwait(false);
         var files = target.Write(application, log);
+
+        // Check again, because building the images takes time.
+        var records = await CheckOwnerAsync(context, target, target.GetObjects(application)).ConfigureAwait(false);
         await context.ReportAsync($"Writing {target.Folder}", async () =>
         {
             // Write the files twice. The first pass creates the empty variables, and the second reports any problems that remain.
             OutputDirectory.Write(target.Folder, files, SilentLog(target));
-            if (Path.Combine(target.Folder, IgnoreFile) is var ignoreFile && !File.Exists(ignoreFile))
-            {
-                await File.WriteAllTextAsync(ignoreFile, IgnoredFiles, context.CancellationToken).ConfigureAwait(false);
-            }
-
             await new DeploymentValues(context, target, application, files).FillAsync(log).ConfigureAwait(false);
             OutputDirectory.Write(target.Folder, files, log);
         }).ConfigureAwait(false);
+
+        foreach (var record in records.Where(record => record.Owner is null))
+        {
+            await context.Tools.RunAsync(record.CreateCommand).ConfigureAwait(false);
+        }
 
         await target.DeployAsync(application).ConfigureAwait(false);
         context.Summarize("Target", target.Description);
@@ -86,6 +85,7 @@ internal static class Deployer
             throw new DistributedApplicationException($"Nothing was destroyed: the application isn't deployed to {target.Description}.");
         }
 
+        await CheckOwnerAsync(context, target, names).ConfigureAwait(false);
         if (!await context.ConfirmAsync($"Remove the application from {target.Description}? Its volumes are kept.").ConfigureAwait(false))
         {
             throw new DistributedApplicationException("Nothing was destroyed: confirm the prompt, or pass --yes.");
@@ -95,6 +95,15 @@ internal static class Deployer
             .ConfigureAwait(false);
         context.Summarize("Removed from", target.Description);
         context.Summarize("Kept", $"all volumes, and the passwords in {target.Folder}");
+    }
+
+    /// <summary>Returns the owner records of the objects, or throws if one belongs to another environment or AppHost.</summary>
+    private static async Task<IReadOnlyList<OwnerRecord>> CheckOwnerAsync(
+        DeploymentContext context, DeploymentTarget target, IEnumerable<string> objects)
+    {
+        var records = await target.ReadOwnersAsync(objects).ConfigureAwait(false);
+        var conflicts = records.Select(record => context.Owner.FindConflict(record, context.Settings.Adopts)).OfType<string>().ToArray();
+        return conflicts.Length == 0 ? records : throw new DistributedApplicationException(string.Join('\n', conflicts));
     }
 
     private static PublicationLog SilentLog(DeploymentTarget target) => new(NullLogger.Instance, target.Kind);

@@ -1,9 +1,11 @@
+using System.Reflection;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.UserSecrets;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 
 // The pipeline API is experimental, but it's the only way to extend 'aspire deploy'.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
@@ -11,7 +13,7 @@ using Microsoft.Extensions.Options;
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Provides a running pipeline step with access to settings, command-line tools, progress reporting and prompts.</summary>
-internal sealed class DeploymentContext(PipelineStepContext step)
+internal sealed class DeploymentContext(IDistributedApplicationBuilder builder, PipelineStepContext step)
 {
     public DistributedApplicationModel Model => step.Model;
 
@@ -40,22 +42,22 @@ internal sealed class DeploymentContext(PipelineStepContext step)
     /// </summary>
     public bool IsInteractive => Interaction.IsAvailable && Configuration["ASPIRE_BACKCHANNEL_PATH"] is not null;
 
-    /// <summary>Gets the name of the deployed application, which is also the default Compose project name.</summary>
-    public string ApplicationName => PublishedName.Normalize(Host.ApplicationName + EnvironmentSuffix);
+    public EnvironmentNames Names => new(Services);
+
+    public DeploymentOwner Owner => new(Names.Environment, Settings.Id ?? DefaultId);
+
+    /// <summary>
+    /// Gets a hash of the AppHost's name and user secrets ID, which are the same in every clone. An AppHost without that ID is identified
+    /// by its directory.
+    /// </summary>
+    private string DefaultId => PublishedName.GetHash($"{builder.Environment.ApplicationName}/"
+        + (builder.AppHostAssembly?.GetCustomAttribute<UserSecretsIdAttribute>()?.UserSecretsId ?? builder.AppHostDirectory));
 
     private IInteractionService Interaction => Services.GetRequiredService<IInteractionService>();
 
-    private IHostEnvironment Host => Services.GetRequiredService<IHostEnvironment>();
-
-    /// <summary>
-    /// Gets the suffix that separates the files and Compose project of a non-production environment, such as Staging, from those of
-    /// production.
-    /// </summary>
-    private string EnvironmentSuffix => Host.IsProduction() ? string.Empty : $"-{PublishedName.Normalize(Host.EnvironmentName)}";
-
     /// <summary>Returns the output directory for a deployment target.</summary>
     public string GetDirectory(string target) =>
-        Path.Combine(Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), target + EnvironmentSuffix);
+        Path.Combine(Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(), Names.AddSuffix(target));
 
     /// <summary>Adds a line to the summary that the Aspire CLI prints at the end.</summary>
     public void Summarize(string subject, string text) => step.Summary.Add(subject, text);

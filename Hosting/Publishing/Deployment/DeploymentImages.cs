@@ -97,6 +97,13 @@ internal sealed class DeploymentImages(DeploymentContext context, DeploymentTarg
             {
                 image = await PushAsync(image, $"{context.Settings.Registry}/{PublishedName.Normalize(app.Name)}").ConfigureAwait(false);
             }
+            else if (target is ComposeTarget compose)
+            {
+                // Give each project its own image name. Otherwise, production would get staging's build when it's next started.
+                var own = $"{PublishedName.Normalize($"{compose.ProjectName}-{app.Name}")}:latest";
+                await context.Tools.RunAsync([Engine, "tag", image, own]).ConfigureAwait(false);
+                image = own;
+            }
 
             context.Configuration[ServiceReader.GetImageKey(app)] = image;
         }

@@ -10,6 +10,8 @@ internal sealed class DeploymentSettings(IConfiguration configuration)
     public const string ContextKey = "Deployment:KubernetesContext";
     public const string RegistryKey = "Deployment:Registry";
     public const string TimeoutKey = "Deployment:Timeout";
+    public const string IdKey = "Deployment:Id";
+    public const string AdoptKey = "Deployment:Adopt";
 
     /// <summary>
     /// The default deployment timeout. This matches the time that the published health checks allow for a server to load its data.
@@ -39,6 +41,18 @@ internal sealed class DeploymentSettings(IConfiguration configuration)
             ? timeout
             : throw new DistributedApplicationException(
                 $"{TimeoutKey}: '{text}' isn't a valid duration of at most {MaxTimeout.TotalHours} hours. Use hh:mm:ss, such as 00:20:00.");
+
+    /// <summary>Gets the ID that distinguishes this AppHost's deployments from those of others, or null to use the default.</summary>
+    /// <exception cref="DistributedApplicationException">The setting isn't a valid ID.</exception>
+    public string? Id => Find(IdKey) is not { } id ? null
+        : id == PublishedName.Normalize(id) ? id
+        : throw new DistributedApplicationException($"{IdKey}: '{id}' isn't a valid ID. Use lowercase letters, digits and hyphens.");
+
+    /// <summary>Gets a value indicating whether an existing deployment that has no recorded owner belongs to this AppHost.</summary>
+    /// <exception cref="DistributedApplicationException">The setting isn't a Boolean.</exception>
+    public bool Adopts => Find(AdoptKey) is { } text && (bool.TryParse(text, out var adopts)
+        ? adopts
+        : throw new DistributedApplicationException($"{AdoptKey}: '{text}' isn't valid. Use true or false."));
 
     private string? Find(string key) => configuration[key] is { Length: > 0 } value ? value : null;
 }

@@ -45,13 +45,13 @@ internal static partial class DeploymentSteps
             {
                 Name = Prepare,
                 Description = "Chooses Docker Compose or Kubernetes and checks that the application can be deployed there.",
-                Action = step => Deployer.PrepareAsync(new(step)),
+                Action = step => Deployer.PrepareAsync(new(builder, step)),
             };
             yield return new PipelineStep
             {
                 Name = Deploy,
                 Description = "Deploys the application and waits until every topology is healthy.",
-                Action = step => Deployer.DeployAsync(new(step)),
+                Action = step => Deployer.DeployAsync(new(builder, step)),
                 DependsOnSteps = [Prepare, WellKnownPipelineSteps.DeployPrereq],
             };
         }
@@ -62,7 +62,7 @@ internal static partial class DeploymentSteps
             {
                 Name = Destroy,
                 Description = "Removes the application from Docker Compose or Kubernetes and keeps its volumes.",
-                Action = step => Deployer.DestroyAsync(new(step)),
+                Action = step => Deployer.DestroyAsync(new(builder, step)),
                 DependsOnSteps = [WellKnownPipelineSteps.DestroyPrereq],
             };
         }

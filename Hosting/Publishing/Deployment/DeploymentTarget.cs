@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
+
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Represents a platform that <c>aspire deploy</c> can deploy an application to.</summary>
@@ -44,6 +46,12 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
 
     /// <summary>Generates the application's deployment files, keyed by file name.</summary>
     public abstract IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log);
+
+    /// <summary>Returns the names of the services or objects that a deployment would create or replace.</summary>
+    public abstract IEnumerable<string> GetObjects(PublishedApplication application);
+
+    /// <summary>Returns the records that say who owns the specified services or objects.</summary>
+    public abstract Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects);
 
     /// <summary>Returns the topologies that are already deployed to the target. Throws if the target is unreachable.</summary>
     public abstract Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application);

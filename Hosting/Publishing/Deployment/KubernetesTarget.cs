@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
@@ -39,6 +40,11 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
 
     public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>
         KubernetesWriter.Write(application, log);
+
+    public override IEnumerable<string> GetObjects(PublishedApplication application) => KubernetesOwnership.GetObjects(application);
+
+    public override Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects) =>
+        new KubernetesOwnership(Context, cluster).ReadAsync(objects);
 
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {

@@ -43,6 +43,7 @@ internal static class EnvironmentNodes
             }
         }
 
+        ComposeEnvironment.Configure(environment, nodes.Select(node => node.Resource));
         return nodes.ToDictionary(node => node.Resource.Name, ContainerResource (node) => node.Resource, StringComparer.Ordinal);
     }
 

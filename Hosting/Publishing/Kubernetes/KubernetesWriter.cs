@@ -55,6 +55,7 @@ internal static class KubernetesWriter
         files.Add("kustomization.yaml", Header + Yaml.Write(Yaml.Map(
             ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
             ("kind", "Kustomization"),
+            ("namespace", application.Namespace),
             ("resources", files.Keys.Where(file => file.EndsWith(".yaml", StringComparison.Ordinal)).ToArray()),
             ("configMapGenerator", workloads.Select(workload => Yaml.Map(
                 ("name", NodeObjects.GetConfigMap(workload.Group)),

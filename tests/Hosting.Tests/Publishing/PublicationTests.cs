@@ -118,26 +118,33 @@ public sealed class PublicationTests
     [InlineData("compose", "AZURE_MY_CACHE_CONNECTIONSTRING", false)]
     [InlineData("manifest", "AZURE_MY_CACHE_CONNECTIONSTRING", true)]
     [InlineData("manifest", "Parameters:other-connectionstring", false)]
-    public void A_configured_connection_string_is_used(string target, string setting, bool isUsed)
+    public async Task A_configured_connection_string_must_be_declared(string target, string setting, bool isRejected)
     {
-        var builder = TestApplication.NewBuilder("--publisher", target);
-        builder.Configuration[setting] = "redis.example:6379";
+        using var run = new PipelineRun();
 
-        var expression = builder.AddRedisReplication("my-cache").Resource.ConnectionStringExpression.ValueExpression;
+        var error = await run.RunAsync(
+            step: null, builder => builder.AddRedisReplication("my-cache"), $"--publisher={target}", $"--{setting}=redis.example:6379");
 
-        Assert.Equal(isUsed, expression == "{my-cache-connectionstring.value}");
+        Assert.Equal(isRejected ? $"my-cache: {setting} is set" : "", error.Split(',')[0]);
+        Assert.Equal(isRejected, !Directory.Exists(run.GetPath("")));
     }
 
-    [Fact]
-    public void PublishAsContainer_overrides_a_configured_connection_string()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("redis.example:6379")]
+    public async Task A_declared_choice_is_published_with_or_without_the_setting(string? setting)
     {
-        var builder = TestApplication.NewBuilder("--publisher", "compose");
-        builder.Configuration["Parameters:cache-connectionstring"] = "redis.example:6379";
+        using var application = new PublishedApp();
 
-        var cache = builder.AddRedisServer("cache").PublishAsContainer().Resource;
+        var files = await application.PublishAsync("compose", builder =>
+        {
+            builder.Configuration["Parameters:old-connectionstring"] = builder.Configuration["Parameters:new-connectionstring"] = setting;
+            builder.AddContainer("app", "app")
+                .WithReference(builder.AddRedis("old").WithSentinel(topology => topology.PublishAsConnectionString()))
+                .WithReference(builder.AddRedis("new").WithReplication().PublishAsContainer());
+        });
 
-        Assert.Equal("cache-1:6379,password={cache-password.value}", cache.ConnectionStringExpression.ValueExpression);
-        Assert.Empty(builder.Resources.OfType<ParameterResource>());
+        Assert.Matches("\n\nNEW_PASSWORD=\nOLD_CONNECTIONSTRING=\nCOMPOSE", files["compose/.env"]);
     }
 
     [Theory]

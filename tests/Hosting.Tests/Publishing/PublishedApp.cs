@@ -6,7 +6,7 @@ using TestServers;
 namespace Hosting.Tests.Publishing;
 
 /// <summary>
-/// Publishes a test application to a temporary directory. <see cref="AddAll"/> adds a project and every kind of topology.
+/// Publishes a test application to a temporary directory. <c>AddAll</c> adds a project and every kind of topology.
 /// </summary>
 internal sealed class PublishedApp : IDisposable
 {
@@ -31,12 +31,14 @@ internal sealed class PublishedApp : IDisposable
         await using var application = builder.Build();
         await application.RunAsync();
         return Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories)
-            .Where(file => !file.Contains("/.aspire", StringComparison.Ordinal))
+            .Where(file => !file.Contains("/.aspire", StringComparison.Ordinal) && Path.GetFileName(file) != ".gitignore")
             .ToDictionary(
                 file => Path.GetRelativePath(_folder.Path, file), file => StripPathPrefix(File.ReadAllText(file)), StringComparer.Ordinal);
     }
 
-    public static void AddAll(IDistributedApplicationBuilder builder)
+    public static void AddAll(IDistributedApplicationBuilder builder) => AddAll(builder, useExisting: false);
+
+    public static void AddAll(IDistributedApplicationBuilder builder, bool useExisting)
     {
         builder.Configuration["Parameters:greeting"] = "hello";
         var single = builder.AddRedisServer("single").WithPassword(null).WithValkeyImage();
@@ -46,6 +48,11 @@ internal sealed class PublishedApp : IDisposable
         var cluster = builder.AddRedisCluster("cluster");
         var group = builder.AddRedisRaft("group", spareNodes: 1).WithImage("registry.example/raftnode", "1.0");
         var existing = builder.AddRedisReplication("existing").PublishAsConnectionString();
+        foreach (var topology in builder.Resources.OfType<RedisTopologyResource>().Where(_ => useExisting).ToArray())
+        {
+            builder.CreateResourceBuilder(topology).PublishAsConnectionString();
+        }
+
         builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null)
             .WithHttpEndpoint(port: 5180, isProxied: false)
             .WithExternalHttpEndpoints()

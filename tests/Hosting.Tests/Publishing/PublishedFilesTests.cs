@@ -34,23 +34,12 @@ public sealed class PublishedFilesTests
         builder.AddProject("api", "../../ApiService/ApiService.csproj", launchProfileName: null).WithReference(cache).WaitFor(cache);
     });
 
-    /// <summary>
-    /// Verifies that an application that was published before topologies had their own nodes keeps using its configured servers.
-    /// </summary>
     [Theory]
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("manifest")]
-    public Task Topologies_with_a_known_connection_string_keep_their_servers(string target) =>
-        CompareAsync(target, $"{target}-of-existing", builder =>
-    {
-        foreach (var name in (string[])["single", "pair", "watched", "cluster", "group"])
-        {
-            builder.Configuration[$"Parameters:{name}-connectionstring"] = "redis.example:6379,password=known";
-        }
-
-        PublishedApp.AddAll(builder);
-    });
+    public Task Topologies_that_use_existing_servers_get_no_nodes(string target) =>
+        CompareAsync(target, $"{target}-of-existing", builder => PublishedApp.AddAll(builder, useExisting: true));
 
     [Theory]
     [InlineData("compose")]

@@ -48,7 +48,7 @@ expect() {
 # fails_with TEXT ARGUMENT...: succeeds if the CLI fails and prints TEXT. TEXT must be one word, because the CLI wraps long lines.
 fails_with() { ! aspire "${@:2}" && grep --quiet --fixed-strings -- "$1" "$work/log"; }
 
-api() { curl --fail --silent --max-time 10 "http://127.0.0.1:$port/$1" "${@:2}"; }
+api() { curl --fail --silent --max-time 10 --header "$(key_header)" "http://127.0.0.1:$port/$1" "${@:2}"; }
 write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
 reads() { api "$1/cache?key=$2" | grep --quiet "\"value\":\"$2 of $1\""; }
 all() { for topology in "${topologies[@]}"; do "$1" "$topology" "$2" || return; done; }
@@ -107,6 +107,7 @@ expect 'the next deployment repairs the node' aspire deploy $target $changed
 expect 'the application is destroyed' aspire 'destroy --yes' $target
 expect 'no container remains' has_no_containers
 expect 'a second destroy fails' fails_with Nothing 'destroy --yes' $target
+expect "another AppHost can't take the volumes" fails_with Deployment:Id deploy $target --Deployment:Id=other
 expect 'the application is deployed again' aspire deploy $target $changed
 check 'each topology still has its data' all reads first
 expect 'no password has changed' cmp "$work/first.env" "$work/compose/.env"

@@ -120,7 +120,8 @@ public sealed class ComposeDeploymentTests : DeploymentTest
 
         var services = await File.ReadAllTextAsync(Run.GetPath("compose/docker-compose.yaml"));
         Assert.Equal(["build Built"], Tools.Commands.Where(command => command.StartsWith("build", StringComparison.Ordinal)));
-        AssertContains("built:latest", services);
+        Assert.Contains("docker tag built:latest testhost-built:latest", Tools.Commands);
+        AssertContains("testhost-built:latest", services);
         AssertContains("given:1.0", services);
     }
 

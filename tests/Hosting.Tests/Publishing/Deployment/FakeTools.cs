@@ -14,6 +14,9 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     /// <summary>Gets the state of each container in <c>docker inspect</c> format, keyed by service name.</summary>
     public Dictionary<string, string> Containers { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Gets the recorded owners, keyed by the name of the volume or ConfigMap.</summary>
+    public Dictionary<string, string> Owners { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Gets or sets a function that returns the state of a service after it is started.</summary>
     public Func<string, string> StateAfterStart { get; set; } = _ => "running healthy 0 0";
 
@@ -70,6 +73,20 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
         {
             case ["docker" or "podman", "ps", ..]:
                 return Success(string.Join('\n', Containers.Keys));
+            case [_, "volume", "create", "--label", var label, var volume]:
+                Owners.Add(volume, label.Split('=')[^1]);
+                break;
+            case [_, "volume", "ls", ..]:
+                return Success(string.Join('\n', Owners.Keys));
+            case [_, "volume", "inspect", .., var volume]:
+                return Success(Owners[volume]);
+            case ["kubectl", _, "create", "configmap", var name, var literal]:
+                Owners.Add(name, literal.Split('=')[^1]);
+                break;
+            case ["kubectl", _, "get", "configmaps", .. var names]:
+                return Success(string.Join('\n', names.Where(Owners.ContainsKey).Select(name => $"{name}   {Owners[name]}")));
+            case ["docker" or "podman", "inspect", ..] when line.Contains("working_dir", StringComparison.Ordinal):
+                break;
             case ["docker" or "podman", "inspect", ..]:
                 return Success(string.Join('\n', Containers.Select(one => $"id-{one.Key} {one.Key} {one.Value}")));
             case ["docker" or "podman", "image", "inspect", ..]:

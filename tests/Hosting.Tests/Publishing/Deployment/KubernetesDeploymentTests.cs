@@ -30,7 +30,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         ];
         Assert.Equivalent(
             expected.Select(command => $"kubectl --context={context} {command}"),
-            Tools.Commands.Where(command => command != "kubectl config current-context"),
+            Tools.Commands.Where(command => command != "kubectl config current-context" && !IsAboutOwners(command)),
             strict: true);
         Assert.Matches("CACHE_PASSWORD=[A-Za-z0-9]{20}", await File.ReadAllTextAsync(Run.GetPath("kubernetes/cache.env")));
     }
@@ -121,4 +121,6 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         Assert.Equal(
             "kubectl --context=current delete --ignore-not-found --cascade=foreground statefulset.apps/cache", Tools.Commands.Last());
     }
+
+    private static bool IsAboutOwners(string command) => command.Contains(".owner ", StringComparison.Ordinal);
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Aspire.Hosting.Docker;
 using RedisLib;
 
 namespace Hosting.Tests.Publishing.Environments;
@@ -102,8 +103,8 @@ public sealed class EnvironmentTests : IDisposable
     [Theory]
     [InlineData(false, null, "<cache-connectionstring>")]
     [InlineData(true, null, "cache-1-service:6379,cache-2-service:6379,password=<cache-password>")]
-    [InlineData(true, "redis.example:6379", "<cache-connectionstring>")]
-    public async Task Only_an_upgraded_topology_without_a_connection_string_gets_nodes_by_default(
+    [InlineData(false, "redis.example:6379", "<cache-connectionstring>")]
+    public async Task Only_an_upgraded_topology_gets_nodes_by_default(
         bool isUpgraded, string? known, string expected)
     {
         IResourceCollection? resources = null;
@@ -191,6 +192,20 @@ public sealed class EnvironmentTests : IDisposable
 
         Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/scripts/cache.sh")));
         Assert.Equal(!isWritten, environment.Workloads.ContainsKey("cache-1"));
+    }
+
+    [Fact]
+    public async Task In_a_Compose_environment_nodes_restart_and_have_time_to_fail_over()
+    {
+        var environment = new DockerComposeEnvironmentResource();
+
+        Assert.Empty(await _run.RunAsync(
+            "publish", builder => builder.AddResource(environment).ApplicationBuilder.AddRedis("cache").WithRaft()));
+
+        var (node, service) = (environment.Workloads["cache-3"].Resource, new Service());
+        Assert.Single(node.Annotations.OfType<DockerComposeServiceCustomizationAnnotation>()).Configure(node, service);
+        Assert.Equal(("unless-stopped", "40s"), (service.Restart, service.StopGracePeriod));
+        Assert.Contains("*.env.*", await File.ReadAllLinesAsync(_run.GetPath(".gitignore")));
     }
 
     private static IResourceBuilder<RedisTopologyResource> AddApp(IResourceBuilder<RedisTopologyResource> topology)
