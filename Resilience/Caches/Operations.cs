@@ -24,12 +24,7 @@ internal static class Operations
         AggregateException { InnerException: { } inner } => inner.IsAppError(),
         RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
         RedisException or RedisCommandException => false,
-        TimeoutException or OperationCanceledException => false,
-        _ => !exception.IsRawConnectionError(),
+        TimeoutException or OperationCanceledException or IOException or SocketException => false,
+        _ => true,
     };
-
-    /// <summary>Returns whether this is an unwrapped error from StackExchange.Redis 2 for a connection that closed in a write.</summary>
-    public static bool IsRawConnectionError(this Exception exception) =>
-        exception is TaskCanceledException or IOException or SocketException
-            or InvalidOperationException { Message: "Writing is not allowed after writer was completed." };
 }

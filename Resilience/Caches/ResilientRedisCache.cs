@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Hashing;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
-using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Caches;
 
@@ -11,13 +10,6 @@ namespace RedisTopologies.Resilience.Caches;
 internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions settings, CacheGuard guard, KeyRules keys)
     : RedisCache(settings), IBufferDistributedCache, IDisposable
 {
-    /// <summary>
-    /// Whether a synchronous call has failed on this thread. StackExchange.Redis before 3.2 can mistake the completion of that call for
-    /// the completion of the thread's next one, which then returns another key's value.
-    /// </summary>
-    [ThreadStatic]
-    private static bool _hasThreadFailed;
-
     private readonly Func<string, Task<byte[]?>> _read = key => inner.GetAsync(key, CancellationToken.None);
     private readonly Func<string, Task<byte[]?>> _readInline = key => RunInline(() => inner.Get(key));
     private readonly TagMarkers _markers = new(inner, guard);
@@ -106,13 +98,12 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
         }
         catch (Exception exception)
         {
-            _hasThreadFailed = true;
             return Task.FromException<byte[]?>(exception);
         }
     }
 
     /// <summary>Returns whether a synchronous call can run on the caller's thread, where only the client's timeout applies.</summary>
-    private bool CanRunInline() => !_hasThreadFailed && guard.Connection.IsCreated();
+    private bool CanRunInline() => guard.Connection.IsCreated();
 
     /// <summary>Makes a synchronous call that has no result.</summary>
     /// <param name="key">The key.</param>
@@ -141,14 +132,7 @@ internal sealed class ResilientRedisCache(RedisCache inner, RedisCacheOptions se
     private byte[]? PassThrough(Func<byte[]?> call)
     {
         guard.Connection.WaitWhileFailingFastAsync().GetAwaiter().GetResult();
-        try
-        {
-            return call();
-        }
-        catch (Exception exception) when (exception.IsRawConnectionError() && guard.Connection.IsCreated())
-        {
-            throw new RedisConnectionException(ConnectionFailureType.SocketClosed, "The connection to Redis was lost.", exception);
-        }
+        return call();
     }
 
     /// <inheritdoc cref="PassThrough"/>

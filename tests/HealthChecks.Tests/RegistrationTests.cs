@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -7,6 +8,15 @@ namespace HealthChecks.Tests;
 
 public sealed class RegistrationTests
 {
+    /// <summary>This project doesn't reference the client itself, and Aspire's integration asks for version 2.13.</summary>
+    [Fact]
+    public void The_package_installs_a_client_that_does_not_mix_up_replies()
+    {
+        var client = FileVersionInfo.GetVersionInfo(typeof(StackExchange.Redis.RedisKey).Assembly.Location);
+
+        Assert.True(new Version(client.FileMajorPart, client.FileMinorPart) >= new Version(3, 2), client.FileVersion);
+    }
+
     [Theory]
     [InlineData("never", HealthStatus.Unhealthy)]
     [InlineData("first", HealthStatus.Healthy)]

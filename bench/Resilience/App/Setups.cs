@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using StackExchange.Redis;
+using StackExchange.Redis.Availability;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane.StackExchangeRedis;
 
@@ -19,7 +20,7 @@ internal enum Setup
 }
 
 /// <summary>Registers the client and the caches of each compared setup.</summary>
-internal static partial class Setups
+internal static class Setups
 {
     /// <summary>The lifetime of a cache entry. It's longer than a run, so that expiration can't hide staleness.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(2);
@@ -77,10 +78,8 @@ internal static partial class Setups
 
         options.SyncTimeout = options.AsyncTimeout = CacheTimeoutMilliseconds;
         (options.BacklogPolicy, options.ConnectTimeout) = (BacklogPolicy.FailFast, 1000);
-        AddCircuitBreaker(options);
+        options.CircuitBreaker = new CircuitBreaker.Builder { MinimumNumberOfFailures = 2 };
     }
-
-    static partial void AddCircuitBreaker(ConfigurationOptions options);
 
     private static void AddFusionCache(IServiceCollection services)
     {

@@ -33,7 +33,7 @@ public sealed class DrillFindingTests
         var failure = Assert.Throws<FaultCheckException>(report.AssertPassed);
         Assert.Equal(FaultCheckFailure.AssertionFailed, failure.Reason);
         Message.Names(
-            failure.Message, "1 finding", "StackExchange.Redis 2.", "GET /orders returns 500", "QUIT", "customer:*", report.Path!);
+            failure.Message, "1 finding", "StackExchange.Redis 3.", "GET /orders returns 500", "QUIT", "customer:*", report.Path!);
 
         var paths = Directory.GetFiles(application.Reports.Path).Order().ToArray();
         Assert.Equal(report.Causes, ReplayTests.Replay(paths[^1]).Causes);

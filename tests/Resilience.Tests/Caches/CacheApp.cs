@@ -79,7 +79,7 @@ internal sealed class CacheApp(IHost host, RecordedLogs logs) : IDisposable
 
     public static void Impatient(RedisResilienceOptions options) => options.CacheTimeout = new RedisResilienceOptions().CacheTimeout;
 
-    /// <summary>Runs a synchronous call on a new thread. After a failure, StackExchange.Redis 2 can give a thread a wrong reply.</summary>
+    /// <summary>Runs a synchronous call on a new thread, so that it blocks neither the test nor the thread pool.</summary>
     public static Task<T> OnNewThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

@@ -18,7 +18,7 @@ public sealed class ProgressTests
             $"{proxy.Address},syncTimeout=60000", options => options.CacheTimeout = TimeSpan.FromSeconds(1.5));
         await app.FillAsync(Api.Async, "small");
 
-        // Enlarge the value on the server. StackExchange.Redis 2 can drop its connection if another command races with a large write.
+        // Enlarge the value on the server, because a slow upload would look like a stall.
         await redis.RunAsync($"EVAL \"redis.call('HSET', KEYS[1], 'data', string.rep('x', {bytes}))\" 1 {CacheApp.Key}");
 
         // The transfer takes four seconds.

@@ -15,5 +15,5 @@ if ! python3 -c "import redis.cache" 2>/dev/null; then
   PATH=$environment/bin:$PATH
 fi
 
-STACKEXCHANGE_VERSION=3.4.35 build "$PWD/Libraries"
+build "$PWD/Libraries"
 dotnet Libraries/bin/Release/net10.0/Libraries.dll "$PWD/python/_client_side_cache.py" StackExchange.Redis redis-py

@@ -15,9 +15,10 @@ build "$repository/tests/suites/libraries/Handovers"
 check "$@"
 [ $# -eq 0 ] || exit $status
 
-STACKEXCHANGE_VERSION=3.4.35 build "$repository/tests/suites/libraries/Handovers"
-check
 check maintNotifications=Enabled
+
+STACKEXCHANGE_VERSION=2.13.23 build "$repository/tests/suites/libraries/Handovers"
+check
 
 install npm nodejs npm
 (cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)

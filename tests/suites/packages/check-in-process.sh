@@ -22,7 +22,7 @@ cat >InProcess.csproj <<PROJECT
   <ItemGroup>
     $2
     <PackageReference Include="Microsoft.Extensions.TimeProvider.Testing" Version="10.11.1" />
-    <PackageReference Include="StackExchange.Redis" Version="2.13.23" />
+    <PackageReference Include="StackExchange.Redis" Version="3.4.35" />
     <PackageReference Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
     <PackageReference Include="xunit" Version="2.9.3" />
     <PackageReference Include="xunit.runner.visualstudio" Version="4.0.1" />

@@ -113,7 +113,7 @@ CONFIG
 <Project Sdk="Microsoft.NET.Sdk.Web">
   <ItemGroup>
     $client
-    <PackageReference Include="StackExchange.Redis" Version="2.13.23" />
+    <PackageReference Include="StackExchange.Redis" Version="3.4.35" />
   </ItemGroup>
 </Project>
 PROJECT

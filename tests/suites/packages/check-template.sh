@@ -36,7 +36,7 @@ PROJECT
   dotnet new web --output Api --no-https --no-restore >log
   echo "<configuration><packageSources><add key=\"redis-topologies\" value=\"$feed\" /></packageSources></configuration>" >nuget.config
   dotnet add AppHost package RedisTopologies.Hosting --version "$version" --no-restore >log
-  dotnet add Api package StackExchange.Redis --version 2.13.23 --no-restore >log
+  dotnet add Api package StackExchange.Redis --version 3.4.35 --no-restore >log
   [ $add_api != AddProject ] || dotnet add AppHost reference Api >log
 
   cat >Api/Program.cs <<'CODE'

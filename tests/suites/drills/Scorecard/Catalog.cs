@@ -27,7 +27,7 @@ internal sealed record App(string Name, string Title, params Fix[] Fixes)
     public DrillScenario[] Unreliable { get; init; } = [];
 
     /// <summary>Gets a value indicating whether the app is drilled both without and with the resilience package.</summary>
-    public bool IsCompared => !IsNode && OlderVersion is null or "2.13.23" && !Sample.StartsWith("redislib", StringComparison.Ordinal);
+    public bool IsCompared => !IsNode && OlderVersion is null && !Sample.StartsWith("redislib", StringComparison.Ordinal);
 }
 
 /// <summary>Describes a change that makes an app pass a scenario.</summary>

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Resilience.Tests.Caches;
 using TestServers;
 
-namespace Resilience.Tests;
+namespace HybridCache11.Tests;
 
-/// <summary>Tests the overloads that HybridCache 11 adds, whose factories receive a context.</summary>
-public sealed class HybridCache11Tests
+/// <summary>Tests the resilience package with the overloads that HybridCache 11 adds, whose factories receive a context.</summary>
+public sealed class ContextOverloadTests
 {
     [Fact]
     public async Task A_factory_with_a_context_fills_the_memory_tier_and_fails_open()
