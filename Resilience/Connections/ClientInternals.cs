@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Reflection;
+using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
 
 namespace RedisTopologies.Resilience.Connections;
@@ -8,28 +9,53 @@ namespace RedisTopologies.Resilience.Connections;
 /// <remarks>Each lookup names its type and member literally, so that trimming and native AOT keep them.</remarks>
 internal static class ClientInternals
 {
-    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.ExactBinding;
     private const string RedisServer = "StackExchange.Redis.RedisServer, StackExchange.Redis";
     private const string ServerEndPoint = "StackExchange.Redis.ServerEndPoint, StackExchange.Redis";
     private const string PhysicalBridge = "StackExchange.Redis.PhysicalBridge, StackExchange.Redis";
+    private const string BridgeState = "StackExchange.Redis.PhysicalBridge+State, StackExchange.Redis";
     private const string PhysicalConnection = "StackExchange.Redis.PhysicalConnection, StackExchange.Redis";
 
-    private static readonly PropertyInfo? RawConfig = typeof(ConnectionMultiplexer).GetProperty("RawConfig", Any);
-    private static readonly PropertyInfo? Disposed = typeof(ConnectionMultiplexer).GetProperty("IsDisposed", Any);
-    private static readonly PropertyInfo? AuthException = typeof(ConnectionMultiplexer).GetProperty("AuthException", Any);
-    private static readonly FieldInfo? RetryPolicy = typeof(ConfigurationOptions).GetField("reconnectRetryPolicy", Any);
-    private static readonly FieldInfo? Server = Type.GetType(RedisServer)?.GetField("server", Any);
-    private static readonly FieldInfo? Interactive = Type.GetType(ServerEndPoint)?.GetField("interactive", Any);
-    private static readonly FieldInfo? Subscription = Type.GetType(ServerEndPoint)?.GetField("subscription", Any);
-    private static readonly FieldInfo? Physical = Type.GetType(PhysicalBridge)?.GetField("physical", Any);
-    private static readonly MethodInfo? TryConnect = Type.GetType(PhysicalBridge)?.GetMethod("TryConnect", Any);
-    private static readonly MethodInfo? KeepAlive = Type.GetType(PhysicalBridge)?.GetMethod("KeepAlive", Any);
-    private static readonly MethodInfo? OnDisconnected = Type.GetType(PhysicalBridge)?.GetMethod("OnDisconnected", Any);
-    private static readonly MethodInfo? CountAwaiting = Type.GetType(PhysicalConnection)?.GetMethod("GetSentAwaitingResponseCount", Any);
-    private static readonly FieldInfo? SocketField = Type.GetType(PhysicalConnection)?.GetField("_socket", Any);
-    private static readonly FieldInfo? LastReadField = Type.GetType(PhysicalConnection)?.GetField("lastReadTickCount", Any);
+    private static readonly PropertyInfo? RawConfig =
+        OfType(typeof(ConfigurationOptions), typeof(ConnectionMultiplexer).GetProperty("RawConfig", Any));
 
-    /// <summary>Gets whether this version of the client has all of the members. If it doesn't, no other member can be used.</summary>
+    private static readonly PropertyInfo? Disposed = OfType(typeof(bool), typeof(ConnectionMultiplexer).GetProperty("IsDisposed", Any));
+    private static readonly PropertyInfo? AuthException =
+        OfType(typeof(Exception), typeof(ConnectionMultiplexer).GetProperty("AuthException", Any));
+
+    private static readonly FieldInfo? RetryPolicy =
+        OfType(typeof(IReconnectRetryPolicy), typeof(ConfigurationOptions).GetField("reconnectRetryPolicy", Any));
+
+    private static readonly FieldInfo? Server = OfType(Type.GetType(ServerEndPoint), Type.GetType(RedisServer)?.GetField("server", Any));
+    private static readonly FieldInfo? Interactive =
+        OfType(Type.GetType(PhysicalBridge), Type.GetType(ServerEndPoint)?.GetField("interactive", Any));
+
+    private static readonly FieldInfo? Subscription =
+        OfType(Type.GetType(PhysicalBridge), Type.GetType(ServerEndPoint)?.GetField("subscription", Any));
+
+    private static readonly FieldInfo? Physical =
+        OfType(Type.GetType(PhysicalConnection), Type.GetType(PhysicalBridge)?.GetField("physical", Any));
+
+    private static readonly MethodInfo? TryConnect =
+        OfType(Type.GetType(PhysicalConnection), Type.GetType(PhysicalBridge)?.GetMethod("TryConnect", Any, [typeof(ILogger)]));
+
+    private static readonly MethodInfo? KeepAlive =
+        OfType(typeof(void), Type.GetType(PhysicalBridge)?.GetMethod("KeepAlive", Any, [typeof(bool)]));
+
+    private static readonly MethodInfo? OnDisconnected =
+        (Type.GetType(PhysicalConnection), Type.GetType(BridgeState)) is ({ } physical, { } state)
+            ? OfType(typeof(void), Type.GetType(PhysicalBridge)?.GetMethod(
+                "OnDisconnected", Any, [typeof(ConnectionFailureType), physical, typeof(bool).MakeByRefType(), state.MakeByRefType()]))
+            : null;
+
+    private static readonly MethodInfo? CountAwaiting =
+        OfType(typeof(int), Type.GetType(PhysicalConnection)?.GetMethod("GetSentAwaitingResponseCount", Any, []));
+
+    private static readonly FieldInfo? SocketField = OfType(typeof(Socket), Type.GetType(PhysicalConnection)?.GetField("_socket", Any));
+    private static readonly FieldInfo? LastReadField =
+        OfType(typeof(int), Type.GetType(PhysicalConnection)?.GetField("lastReadTickCount", Any));
+
+    /// <summary>Gets whether the client has every member, with the expected signature. If not, no other member can be used.</summary>
     public static bool AreAvailable { get; } = Array.TrueForAll<MemberInfo?>(
         [
             RawConfig, Disposed, AuthException, RetryPolicy, Server, Interactive, Subscription, Physical, TryConnect, KeepAlive,
@@ -53,6 +79,13 @@ internal static class ClientInternals
     public static Bridge? GetBridge(IServer server, ConnectionType type) =>
         (type == ConnectionType.Interactive ? Interactive : Subscription)!.GetValue(Server!.GetValue(server)) is { } bridge
             ? new(bridge)
+            : null;
+
+    /// <summary>Returns a member if its value or result has the expected type, and null otherwise.</summary>
+    private static T? OfType<T>(Type? expected, T? member)
+        where T : MemberInfo =>
+        expected == ((member as FieldInfo)?.FieldType ?? (member as PropertyInfo)?.PropertyType ?? (member as MethodInfo)?.ReturnType)
+            ? member
             : null;
 
     /// <summary>The client's PhysicalBridge, which represents one connection to a server across reconnections.</summary>
