@@ -38,10 +38,10 @@ public interface IRedisConnection : IAsyncDisposable
     /// </summary>
     NearCacheStatistics? NearCacheStatistics => null;
 
-    /// <summary>Reads a string value from a replica, falling back to the master if no replica responds.</summary>
+    /// <summary>Reads a string value from the master, or from a replica if <see cref="RedisOptions.ReadFrom"/> allows that.</summary>
     /// <remarks>
-    /// <para>After this connection writes a key, it reads that key from the master (if available) until the write has been
-    /// replicated.</para>
+    /// <para>With <see cref="ReadPreference.Replica"/>, a key that this connection has written is read from the master (if available) until
+    /// the write has been replicated.</para>
     /// <para>If <see cref="RedisOptions.NearCache"/> is enabled, the value is returned from memory, or from the master on a cache miss. The
     /// returned bytes are then shared with other callers and must not be modified.</para>
     /// </remarks>
@@ -95,8 +95,8 @@ public interface IRedisConnection : IAsyncDisposable
     ValueTask<RespValue> ExecuteAsync(RedisCommand command, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Executes a read-only command, such as <c>HMGET</c>, on the master. If no master is available, the command runs on a replica and the
-    /// result may be slightly stale. The command is retried if a node fails.
+    /// Executes a read-only command, such as <c>HMGET</c>, on the master. If no master is available, the command waits for one, or runs on
+    /// a replica if <see cref="RedisOptions.ReadFrom"/> allows that. The command is retried if a node fails.
     /// </summary>
     /// <param name="command">The read-only command. A write command is rejected by replicas and may be applied twice on a master.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>

@@ -86,10 +86,7 @@ public sealed record RedisOptions
     /// </summary>
     internal string? ImpliedTlsHint { get; init; }
 
-    /// <summary>
-    /// Gets the read preference. If <see langword="null"/>, reads go to the leader in <see cref="RedisMode.Raft"/> mode and to a replica in
-    /// the other modes.
-    /// </summary>
+    /// <summary>Gets the read preference. If <see langword="null"/>, it's <see cref="ReadPreference.Master"/>.</summary>
     public ReadPreference? ReadFrom { get; init; }
 
     /// <summary>
@@ -169,7 +166,7 @@ public sealed record RedisOptions
         {
             Name = Name.Length > 0 ? Name : mode.Name,
             Endpoints = [.. Endpoints.Distinct()],
-            ReadFrom = ReadFrom ?? mode.DefaultReadFrom,
+            ReadFrom = ReadFrom ?? ReadPreference.Master,
             MigrationTarget = MigrationTarget?.ValidatedForMigration("Redis:MigrationTarget"),
         };
     }

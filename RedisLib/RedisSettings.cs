@@ -269,6 +269,7 @@ public static class RedisSettings
 
         return Enum.TryParse<ReadPreference>(value, ignoreCase: true, out var preference) && Enum.IsDefined(preference)
             ? preference
-            : throw new RedisConfigurationException(setting, $"'{value}' is not a valid read preference. Specify Replica or Master.");
+            : throw new RedisConfigurationException(
+                setting, $"'{value}' is not a valid read preference. Specify Master, PreferMaster, or Replica.");
     }
 }

@@ -21,9 +21,15 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeExecut
 
     protected StackExchangeExecutor Calls => calls;
 
+    private CommandFlags ReadFlags => options.ReadFrom switch
+    {
+        ReadPreference.Replica => CommandFlags.PreferReplica,
+        ReadPreference.Master when Mode != RedisMode.Raft => CommandFlags.DemandMaster,
+        _ => CommandFlags.PreferMaster,
+    };
+
     public ValueTask<ReadResult> ReadAsync(string key, CancellationToken cancellationToken = default) =>
-        ReadAsync(
-            key, options.ReadFrom == ReadPreference.Master ? CommandFlags.PreferMaster : CommandFlags.PreferReplica, cancellationToken);
+        ReadAsync(key, ReadFlags, cancellationToken);
 
     public ValueTask<ReadResult> ReadRandomAsync(string key, CancellationToken cancellationToken = default)
     {

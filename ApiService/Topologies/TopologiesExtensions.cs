@@ -14,6 +14,13 @@ internal static class TopologiesExtensions
     {
         var names = RedisSettings.Names(builder.Configuration);
         var defaultMode = DefaultMode(builder.Configuration, names);
+
+        // Set the defaults first, because a connection also reads the settings of its migration target.
+        foreach (var name in names)
+        {
+            builder.Configuration.ReadFromReplicasByDefault(name);
+        }
+
         foreach (var name in names)
         {
             builder.AddRedisConnection(name);

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using RedisLib.Modes;
 
 namespace RedisLib.Locks;
 
@@ -11,13 +12,23 @@ internal sealed class LockClaim
 {
     private const int OwnerBytes = 16;
 
+    /// <summary>
+    /// The largest step of a fencing token. Two owners whose counters have diverged get the same token about once in this many times, and
+    /// a token stays below 2^53, the limit of a JavaScript number, for 17 billion attempts.
+    /// </summary>
+    private const int MaxTokenStep = 1 << 20;
+
     private readonly List<LockKey> _keys = [];
+    private readonly int _tokenStep;
 
     public LockClaim(IRedisConnection connection, string name, TimeSpan lease, params IEnumerable<string> instanceNames)
     {
         Name = name;
         Lease = lease;
         var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
+
+        // A failover can lose the last increments of the counter. With a fixed step, the next owner would repeat a token that's in use.
+        _tokenStep = TopologyModes.Get(connection.Mode).CanLoseWrites ? RandomNumberGenerator.GetInt32(MaxTokenStep) + 1 : 1;
 
         // Acquire the keys in a fixed order so that two owners can't each hold one of them.
         _keys.Add(new LockKey(connection, $"{{lock:{name}}}", owner, lease));
@@ -48,7 +59,7 @@ internal sealed class LockClaim
         {
             try
             {
-                if (await _keys[tokens.Count].TryAcquireAsync(cancellationToken).ConfigureAwait(false) is not { } token)
+                if (await _keys[tokens.Count].TryAcquireAsync(_tokenStep, cancellationToken).ConfigureAwait(false) is not { } token)
                 {
                     break;
                 }

@@ -17,8 +17,10 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
     private string TokenKey => $"{key}:token";
 
     /// <summary>Acquires the key if it is free or already held by this owner.</summary>
+    /// <param name="tokenStep">The amount by which to advance the fencing token counter.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
     /// <returns>A fencing token greater than all previous tokens, or null if another owner holds the key.</returns>
-    public async ValueTask<long?> TryAcquireAsync(CancellationToken cancellationToken)
+    public async ValueTask<long?> TryAcquireAsync(int tokenStep, CancellationToken cancellationToken)
     {
         var replies = await connection.ExecuteTransactionAsync(
             [
@@ -27,7 +29,7 @@ internal sealed class LockKey(IRedisConnection connection, string key, string ow
                 RedisCommand.Create("PEXPIRE", StagingKey, (long)lease.TotalMilliseconds),
                 RedisCommand.Create("RENAMENX", StagingKey, key),
                 RedisCommand.Create("DEL", StagingKey),
-                RedisCommand.Create("INCR", TokenKey),
+                RedisCommand.Create("INCRBY", TokenKey, tokenStep),
             ],
             isRepeatable: true,
             cancellationToken).ConfigureAwait(false);

@@ -48,10 +48,11 @@ public sealed class RedisLock : IAsyncDisposable
     /// <summary>Gets the name of the lock.</summary>
     public string Name => _claim.Name;
 
-    /// <summary>Gets the fencing token, which is greater than the token of every previous owner.</summary>
+    /// <summary>Gets the fencing token, which is greater than the token of every previous owner that the server knows of.</summary>
     /// <remarks>
     /// Send the token with each write to the protected resource, and have the resource reject tokens lower than the highest it has seen.
-    /// This prevents writes from an owner that was paused and doesn't know that it has lost the lock.
+    /// This prevents writes from an owner that was paused and doesn't know that it has lost the lock. Tokens aren't consecutive, and
+    /// need 64 bits.
     /// </remarks>
     public long Token { get; }
 

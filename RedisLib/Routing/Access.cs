@@ -9,7 +9,10 @@ internal enum Access
     /// <summary>A read that is distributed evenly across the master and its replicas. It is safe to retry.</summary>
     ReadAnywhere,
 
-    /// <summary>A read that goes to the master, or to a replica while the master is unavailable. It is safe to retry.</summary>
+    /// <summary>
+    /// A read that goes to the master. While the master is unavailable, it goes to a replica if <see cref="RedisOptions.ReadFrom"/> allows
+    /// that. It is safe to retry.
+    /// </summary>
     ReadLatest,
 
     /// <summary>A write that goes to the master and isn't retried if it may already have been applied.</summary>

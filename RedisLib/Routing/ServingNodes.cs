@@ -6,7 +6,7 @@ namespace RedisLib.Routing;
 /// <param name="Master">The node that accepts writes, or null if no master is known.</param>
 /// <param name="Replicas">The replicas that are in sync with the master.</param>
 /// <param name="StaleReplicas">
-/// The replicas that are reachable but disconnected from their master. They serve reads during a failover.
+/// The replicas that are reachable but disconnected from their master. They can serve reads during a failover.
 /// </param>
 internal sealed record ServingNodes(
     NodeConnection? Master, IReadOnlyList<NodeConnection> Replicas, IReadOnlyList<NodeConnection> StaleReplicas)
@@ -36,7 +36,8 @@ internal sealed record ServingNodes(
         {
             Access.Write or Access.RepeatableWrite => master is { Writes.Connection.IsConnected: false } ? null : master,
             Access.ReadAnywhere => Pick(Replicas, master, random, avoided) ?? Pick(StaleReplicas, null, random, avoided),
-            _ when (access == Access.ReadLatest || readFrom == ReadPreference.Master) && master is not null => master,
+            _ when readFrom == ReadPreference.Master => master,
+            _ when (access == Access.ReadLatest || readFrom == ReadPreference.PreferMaster) && master is not null => master,
             _ => Pick(Replicas, null, random, avoided) ?? master ?? Pick(StaleReplicas, null, random, avoided),
         };
     }

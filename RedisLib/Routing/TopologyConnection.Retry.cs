@@ -16,6 +16,10 @@ internal abstract partial class TopologyConnection
 
     private volatile bool _abortsWaitingCalls;
 
+    /// <summary>Gets the effective read preference. Replicas that can't lag may always stand in for the master.</summary>
+    private ReadPreference ReadFrom =>
+        Options.ReadFrom == ReadPreference.Master && !MayReplicasLag ? ReadPreference.PreferMaster : Options.ReadFrom!.Value;
+
     /// <summary>
     /// Makes current and future calls fail instead of waiting for a node, so that they can be rerouted after a migration. Commands that are
     /// already in flight still receive their replies.
@@ -132,9 +136,9 @@ internal abstract partial class TopologyConnection
 
         var serving = GetServingNodes(call.Slot);
         var random = (uint)Random.Shared.Next();
-        var node = serving.Choose(call.Access, Options.ReadFrom!.Value, random, call.Avoided);
+        var node = serving.Choose(call.Access, ReadFrom, random, call.Avoided);
         return node is not null && node != serving.Master && _writeTracker?.HasWrittenAfter(node.ConfirmedEpoch, call.Command) == true
-            ? serving.Choose(Access.ReadLatest, ReadPreference.Master, random, call.Avoided)
+            ? serving.Choose(Access.ReadLatest, ReadFrom, random, call.Avoided)
             : node;
     }
 
@@ -295,6 +299,11 @@ internal abstract partial class TopologyConnection
     {
         var reason = call.LastFailure?.Message ?? DescribeUnavailability(call);
         var waited = Options.OperationTimeout - call.Deadline.Remaining;
+        if (!call.IsWrite && ReadFrom == ReadPreference.Master && GetServingNodes(call.Slot).AnyReplica is not null)
+        {
+            reason += "; to accept a possibly stale value from a replica, set Redis:ReadFrom to PreferMaster";
+        }
+
         return Unavailable(call, call.IsOutcomeUnknown, $"{reason}; the call waited {waited.TotalMilliseconds:F0} ms (OperationTimeout)");
     }
 

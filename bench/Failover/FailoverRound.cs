@@ -89,7 +89,11 @@ internal sealed class FailoverRound(FailoverSettings settings, RedisMode mode, F
     private string ConnectionString() => $"{string.Join(',', _servers.Seeds)},{TimeoutOptions}"
         + (mode == RedisMode.Sentinel ? $",serviceName={_servers.Specification.ServiceName}" : "");
 
-    private RedisOptions Options() => RedisConnectionString.Parse(mode, ConnectionString());
+    /// <summary>Returns the client's options. Reads go where the sample API sends them, so that the results are comparable.</summary>
+    private RedisOptions Options() => RedisConnectionString.Parse(mode, ConnectionString()) with
+    {
+        ReadFrom = mode == RedisMode.Raft ? ReadPreference.Master : ReadPreference.Replica,
+    };
 
     private string ReadKey(int i) => $"{_tag}read:{i}";
 

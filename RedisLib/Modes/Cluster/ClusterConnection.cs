@@ -63,14 +63,14 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
 
     public async ValueTask<IReadOnlyDictionary<string, string>> ClusterInfoAsync(CancellationToken cancellationToken = default)
     {
-        var (reply, _) = await CallAsync(ClusterNodeReport.InfoCommand, CommandKeys.NoSlot, Access.Read, cancellationToken)
+        var (reply, _) = await CallAsync(ClusterNodeReport.InfoCommand, CommandKeys.NoSlot, Access.ReadAnywhere, cancellationToken)
             .ConfigureAwait(false);
         return InfoReply.Parse(reply.AsString());
     }
 
     public async ValueTask<IReadOnlyList<ClusterNode>> ClusterNodesAsync(CancellationToken cancellationToken = default)
     {
-        var (reply, node) = await CallAsync(ClusterNodesReply.Command, CommandKeys.NoSlot, Access.Read, cancellationToken)
+        var (reply, node) = await CallAsync(ClusterNodesReply.Command, CommandKeys.NoSlot, Access.ReadAnywhere, cancellationToken)
             .ConfigureAwait(false);
         return ClusterNodesReply.Parse(reply.AsString(), node.Endpoint);
     }

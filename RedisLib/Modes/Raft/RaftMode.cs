@@ -10,10 +10,7 @@ internal sealed class RaftMode : TopologyMode
 
     public override string Name => "raft";
 
-    /// <summary>
-    /// Gets the default read preference, which is the leader, because a follower read needs an extra round trip to the leader.
-    /// </summary>
-    public override ReadPreference DefaultReadFrom => ReadPreference.Master;
+    public override bool CanLoseWrites => false;
 
     public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>
         new RaftConnection(options, loggerFactory);

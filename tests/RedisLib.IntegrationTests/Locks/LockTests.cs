@@ -33,6 +33,22 @@ public sealed class LockTests
         Assert.False(second.Lost.IsCancellationRequested);
     }
 
+    [Fact]
+    public async Task Owners_on_both_sides_of_a_failover_get_different_fencing_tokens()
+    {
+        await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica, options => options.WithLongTimeouts());
+        var replica = topology.Connection.ReplicaEndpoint!.Value;
+        await topology.RunAsync(replica, RedisCommand.Create("REPLICAOF", "NO", "ONE"));
+        var options = FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts();
+        await using var before = RedisConnection.Create(options with { Endpoints = [topology.Servers.DataNodes[0].Endpoint] });
+        await using var after = RedisConnection.Create(options with { Endpoints = [replica] });
+
+        await using var first = await new RedisLocks(before).TryAcquireAsync("orders", Lease, TimeSpan.Zero);
+        await using var second = await new RedisLocks(after).TryAcquireAsync("orders", Lease, TimeSpan.Zero);
+
+        Assert.NotEqual(first!.Token, second!.Token);
+    }
+
     [Theory]
     [MemberData(nameof(AnyTopology.Modes), MemberType = typeof(AnyTopology))]
     [Trait("Duration", "Long")]

@@ -7,6 +7,7 @@ using TestServers;
 namespace RedisLib.IntegrationTests.Modes;
 
 /// <summary>Represents a running topology of real Redis servers and a client connection to it.</summary>
+/// <remarks>The connection reads from replicas, which exercises more of the routing. <see cref="OptionsFor"/> has the defaults.</remarks>
 internal sealed class FormedTopology : IAsyncDisposable
 {
     /// <summary>
@@ -38,7 +39,7 @@ internal sealed class FormedTopology : IAsyncDisposable
         var specification = servers.Specification;
         var administrator = TopologyAdministrator.Create(specification);
         await administrator.FormAsync(CancellationToken.None);
-        var options = OptionsFor(servers);
+        var options = OptionsFor(servers) with { ReadFrom = ReadPreference.Replica };
         var topology = new FormedTopology(servers, administrator, RedisConnection.Create(configure?.Invoke(options) ?? options));
         await Eventually.Is(() => topology.Connection.MasterEndpoint is not null && topology.Connection.ReplicaEndpoint is not null);
         await Eventually.Is(async () =>

@@ -9,7 +9,8 @@ public sealed class RestartedReplicaTests
     {
         await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica);
         await topology.WaitForReplicationAsync();
-        await using var reader = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts());
+        await using var reader = RedisConnection.Create(
+            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { ReadFrom = ReadPreference.Replica });
         var (master, paused, restarted) = (topology.Servers.DataNodes[0], topology.Servers.DataNodes[1], topology.Servers.DataNodes[2]);
         await Eventually.Is(() => reader.ReplicaEndpoint == paused.Endpoint);
         paused.Pause();

@@ -35,8 +35,13 @@ public sealed class RestrictedCommandsTests
         string[] renamed = [.. commands.Select(command => $"rename-command {command} \"\"")];
         await using var master = await RedisProcess.StartAsync(renamed);
         await using var replica = await RedisProcess.StartAsync([.. renamed, $"replicaof {master.Endpoint.Host} {master.Endpoint.Port}"]);
-        await using var connection = RedisConnection.Create(
-            new RedisOptions { Mode = RedisMode.MasterReplica, Endpoints = [master.Endpoint, replica.Endpoint], ClientName = "test" });
+        await using var connection = RedisConnection.Create(new RedisOptions
+        {
+            Mode = RedisMode.MasterReplica,
+            Endpoints = [master.Endpoint, replica.Endpoint],
+            ClientName = "test",
+            ReadFrom = ReadPreference.Replica,
+        });
 
         await Eventually.Is(async () => (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy == master.Endpoint);
         await Eventually.Is(async () => await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy == replica.Endpoint);
@@ -69,8 +74,8 @@ public sealed class RestrictedCommandsTests
                 "ACL", "SETUSER", "watcher", "on", ">secret", "&*", "-@all", "+hello", "+ping", "+subscribe", "+sentinel"));
         }
 
-        await using var connection = RedisConnection.Create(
-            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { SentinelUser = "watcher", SentinelPassword = "secret" });
+        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers)
+            .WithLongTimeouts() with { SentinelUser = "watcher", SentinelPassword = "secret", ReadFrom = ReadPreference.Replica });
 
         Assert.Equal(topology.Connection.MasterEndpoint, (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy);
         await Eventually.Is(async () =>
@@ -111,7 +116,7 @@ public sealed class RestrictedCommandsTests
 
         await using var connection = RedisConnection.Create(
             FormedTopology.OptionsFor(topology.Servers)
-                .WithLongTimeouts() with { User = user, Password = "secret", SentinelPassword = "" });
+                .WithLongTimeouts() with { User = user, Password = "secret", SentinelPassword = "", ReadFrom = ReadPreference.Replica });
 
         var master = (await connection.WriteAsync("key", "value"u8.ToArray())).ServedBy;
         await Eventually.Is(async () => await connection.ReadAsync("key") is { Text: "value" } read && read.ServedBy != master);

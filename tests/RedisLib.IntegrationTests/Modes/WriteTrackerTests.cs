@@ -17,7 +17,8 @@ public sealed class WriteTrackerTests
     public async Task A_written_key_is_read_from_the_master_until_the_replicas_have_it(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts());
+        await using var connection = RedisConnection.Create(
+            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { ReadFrom = ReadPreference.Replica });
         var (master, replicas) = await ReplicateAsync(connection, "{a}old");
 
         // A replica with paused writes stops applying its master's updates but still serves reads.
@@ -47,7 +48,8 @@ public sealed class WriteTrackerTests
     public async Task A_write_in_flight_when_the_master_dies_is_retried_only_if_the_new_master_lacks_it(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);
-        await using var connection = RedisConnection.Create(FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts());
+        await using var connection = RedisConnection.Create(
+            FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts() with { ReadFrom = ReadPreference.Replica });
         var (master, replicas) = await ReplicateAsync(connection, "{a}arrived");
         await RunOnAllAsync(topology, replicas, RedisCommand.Create("CONFIG", "RESETSTAT"));
 

@@ -78,10 +78,18 @@ public sealed class ServingNodesTests : IAsyncLifetime
         Assert.Equal([First, Second, Master, First, Second, Master], ChooseRepeatedly(Access.ReadAnywhere, All));
 
     [Fact]
-    public void The_Master_read_preference_uses_the_master_if_available()
+    public void The_Master_read_preference_never_uses_a_replica() => Assert.All([Access.Read, Access.ReadLatest], access =>
     {
-        Assert.Same(Master, All.Choose(Access.Read, ReadPreference.Master, 0, []));
-        Assert.Same(First, (All with { Master = null }).Choose(Access.Read, ReadPreference.Master, 0, []));
+        Assert.Same(Master, All.Choose(access, ReadPreference.Master, 0, []));
+        Assert.Null(All.Choose(access, ReadPreference.Master, 0, [Master]));
+        Assert.Null((All with { Master = Dead }).Choose(access, ReadPreference.Master, 0, []));
+    });
+
+    [Fact]
+    public void The_PreferMaster_read_preference_uses_the_master_if_available()
+    {
+        Assert.Same(Master, All.Choose(Access.Read, ReadPreference.PreferMaster, 0, []));
+        Assert.Same(First, (All with { Master = null }).Choose(Access.Read, ReadPreference.PreferMaster, 0, []));
     }
 
     [Fact]
