@@ -112,7 +112,7 @@ internal sealed class PrimaryHealthCheck(Func<IConnectionMultiplexer> connect) :
             }
             catch (Exception exception) when (exception is RedisCommandException or RedisServerException)
             {
-                // An ACL can deny CLUSTER INFO, and some versions of StackExchange.Redis 3 send it only with allowAdmin.
+                // An ACL can deny CLUSTER INFO, and the client sends it only with allowAdmin.
                 await node.PingAsync().ConfigureAwait(false);
                 return true;
             }

@@ -78,6 +78,6 @@ internal sealed class StackExchangeClusterConnection(RedisOptions options, Stack
     {
         var (reply, node) =
             await Calls.RunAsync("CLUSTER", isWrite: false, redis => redis.ExecuteAsync("CLUSTER", subcommand), cancellationToken);
-        return ((string)reply!, node);
+        return (StackExchangeReplies.Convert(reply).AsString(), node);
     }
 }

@@ -46,7 +46,7 @@ internal static class StackExchangeExtensions
         {
             throw new RedisConfigurationException(
                 "Redis:SentinelPassword",
-                "StackExchange.Redis doesn't support a separate Sentinel password. Remove this setting, or set Redis:Client to RedisLib.");
+                "This API supports a separate Sentinel password only with RedisLib. Remove this setting, or set Redis:Client to RedisLib.");
         }
 
         if (options.WaitForReplicas > 0)
@@ -116,6 +116,9 @@ internal static class StackExchangeExtensions
         {
             ConfigureTls(client, tls);
         }
+
+        // The client sends CLUSTER and INFO only in admin mode.
+        client.AllowAdmin = true;
 
         // Exception messages are returned in API responses, so they must not contain key names.
         client.IncludeDetailInExceptions = false;

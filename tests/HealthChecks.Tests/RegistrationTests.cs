@@ -10,11 +10,11 @@ public sealed class RegistrationTests
 {
     /// <summary>This project doesn't reference the client itself, and Aspire's integration asks for version 2.13.</summary>
     [Fact]
-    public void The_package_installs_a_client_that_does_not_mix_up_replies()
+    public void The_package_installs_a_client_that_neither_mixes_up_replies_nor_misses_failovers()
     {
         var client = FileVersionInfo.GetVersionInfo(typeof(StackExchange.Redis.RedisKey).Assembly.Location);
 
-        Assert.True(new Version(client.FileMajorPart, client.FileMinorPart) >= new Version(3, 2), client.FileVersion);
+        Assert.True(new Version(client.FileMajorPart, client.FileMinorPart) >= new Version(3, 4), client.FileVersion);
     }
 
     [Theory]

@@ -17,7 +17,7 @@ public sealed class StackExchangeExecutorTests
         using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
         var failures = new Queue<Exception>(
         [
-            new RedisTimeoutException("Timeout performing ROLE (1000ms), inst: 0", CommandStatus.WaitingInBacklog),
+            new RedisTimeoutException(CommandFlags.None, "Timeout performing ROLE (1000ms), inst: 0", CommandStatus.WaitingInBacklog),
             new TaskCanceledException(),
         ]);
 

@@ -1,3 +1,4 @@
+using Resilience.Tests.Caches;
 using StackExchange.Redis;
 using TestServers;
 
@@ -13,6 +14,27 @@ public sealed class DemotionTests
         FollowAsync(ClientKind.Aspire, startsDemoted: true),
         FollowAsync(ClientKind.BeforeBuild, startsDemoted: true),
         FollowAsync(ClientKind.Keyed, startsDemoted: false, "user default on nopass ~* &* +@all -quit -info -config -hello"));
+
+    [Fact]
+    public async Task A_keyspace_listener_can_configure_the_new_primary_when_its_connection_is_restored()
+    {
+        await using var first = await RedisProcess.StartAsync("notify-keyspace-events E$");
+        await using var second = await RedisProcess.StartAsync();
+        await using var proxy = new TcpProxy(first.Endpoint);
+        await using var app = await ClientApp.ConnectAsync($"{proxy.Address},allowAdmin=true");
+        var events = await app.Client.GetSubscriber().SubscribeAsync(RedisChannel.Literal("__keyevent@0__:set"));
+        app.Client.ConnectionRestored += (_, restored) =>
+            app.Client.GetServer(restored.EndPoint!).ConfigSet("notify-keyspace-events", "E$", CommandFlags.FireAndForget);
+
+        proxy.Target = second.Endpoint;
+        await first.RunAsync($"REPLICAOF 127.0.0.1 {FreePorts.Next()}");
+
+        await Eventually.Is(async () =>
+        {
+            await second.RunAsync("SET key value");
+            return events.TryRead(out _);
+        });
+    }
 
     [Fact]
     public async Task Connections_recover_and_no_command_is_repeated()

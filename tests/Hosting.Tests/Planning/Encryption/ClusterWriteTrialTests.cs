@@ -46,7 +46,7 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
             _ = Variable("TLS", "automatic") == "automatic" ? added : added.WithTls(Variable("TLS", "") == "on");
         });
         var cluster = application.Topology("cluster");
-        await using var redis = RedisConnection.Create(cluster.Options);
+        await using var redis = RedisConnection.Create(cluster.Options with { ReadFrom = ReadPreference.Replica });
         await using var other = await ConnectOtherAsync(cluster);
         var failures = new List<string>();
         for (var round = 0; round < int.Parse(Variable("ROUNDS", "2"), CultureInfo.InvariantCulture); round++)
