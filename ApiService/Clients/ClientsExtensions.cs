@@ -32,18 +32,4 @@ internal static class ClientsExtensions
     /// <summary>Returns the name of the client library that a connection uses, as reported in API responses.</summary>
     public static string ClientName(this IRedisConnection connection) =>
         connection is StackExchangeConnection ? StackExchangeClient : RedisLibClient;
-
-    /// <summary>
-    /// Sets <c>ReadFrom</c> to <c>Replica</c> unless it's configured, so that responses show replication at work. A Raft group keeps
-    /// reading from its leader, because a follower read needs an extra round trip.
-    /// </summary>
-    public static void ReadFromReplicasByDefault(this ConfigurationManager configuration, string name)
-    {
-        var setting = $"Redis:{name}:ReadFrom";
-        if ((configuration[setting] ?? configuration["Redis:ReadFrom"]) is null
-            && RedisSettings.Read(configuration, name).Mode != RedisMode.Raft)
-        {
-            configuration[setting] = nameof(ReadPreference.Replica);
-        }
-    }
 }

@@ -24,7 +24,7 @@ internal class StackExchangeConnection(RedisOptions options, StackExchangeExecut
     private CommandFlags ReadFlags => options.ReadFrom switch
     {
         ReadPreference.Replica => CommandFlags.PreferReplica,
-        ReadPreference.Master when Mode != RedisMode.Raft => CommandFlags.DemandMaster,
+        ReadPreference.Master => CommandFlags.DemandMaster,
         _ => CommandFlags.PreferMaster,
     };
 

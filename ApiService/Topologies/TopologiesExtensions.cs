@@ -18,7 +18,7 @@ internal static class TopologiesExtensions
         // Set the defaults first, because a connection also reads the settings of its migration target.
         foreach (var name in names)
         {
-            builder.Configuration.ReadFromReplicasByDefault(name);
+            ConfiguredTopologies.ReadFromReplicasByDefault(builder.Configuration, name);
         }
 
         foreach (var name in names)

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using RedisLib.Modes;
 
 namespace RedisLib.Locks;
 
@@ -19,16 +18,18 @@ internal sealed class LockClaim
     private const int MaxTokenStep = 1 << 20;
 
     private readonly List<LockKey> _keys = [];
-    private readonly int _tokenStep;
+
+    /// <summary>
+    /// The amount by which this owner advances the token counter. A failover or a restore can lose the last increments, and with a fixed
+    /// step, the next owner would then repeat a token that's in use.
+    /// </summary>
+    private readonly int _tokenStep = RandomNumberGenerator.GetInt32(MaxTokenStep) + 1;
 
     public LockClaim(IRedisConnection connection, string name, TimeSpan lease, params IEnumerable<string> instanceNames)
     {
         Name = name;
         Lease = lease;
         var owner = Convert.ToHexString(RandomNumberGenerator.GetBytes(OwnerBytes));
-
-        // A failover can lose the last increments of the counter. With a fixed step, the next owner would repeat a token that's in use.
-        _tokenStep = TopologyModes.Get(connection.Mode).CanLoseWrites ? RandomNumberGenerator.GetInt32(MaxTokenStep) + 1 : 1;
 
         // Acquire the keys in a fixed order so that two owners can't each hold one of them.
         _keys.Add(new LockKey(connection, $"{{lock:{name}}}", owner, lease));

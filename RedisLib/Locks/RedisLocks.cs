@@ -6,8 +6,8 @@ namespace RedisLib.Locks;
 /// <remarks>
 /// <para>On a Raft group, each owner receives a unique token that is greater than all previous tokens, even if servers fail.</para>
 /// <para>In the other modes, a failover can lose writes that were not yet replicated, including a lock and its token. Two owners can then
-/// hold the lock at the same time. Tokens advance by a random step in these modes, so the two owners almost certainly have different
-/// tokens, but the later owner can have the lower one.</para>
+/// hold the lock at the same time. Tokens advance by a random step, so the two owners almost certainly have different tokens,
+/// but the later owner can have the lower one.</para>
 /// <para>In any mode, an owner's process or machine can be paused for longer than the lease and then continue without knowing that it has
 /// lost the lock. A resource that requires a single writer must therefore check the fencing token. See
 /// <see cref="RedisLock.Token"/>.</para>

@@ -20,9 +20,6 @@ internal abstract class TopologyMode
     /// <summary>Gets the default port when the connection string has <c>ssl=true</c>. The value matches StackExchange.Redis.</summary>
     public virtual int DefaultTlsPort => 6380;
 
-    /// <summary>Gets a value indicating whether a failover can lose a write that the master has acknowledged.</summary>
-    public virtual bool CanLoseWrites => true;
-
     /// <summary>Gets the error message for options that don't specify any endpoints.</summary>
     public virtual string MissingEndpointsError => "no server is specified. Specify at least one, such as localhost:6379.";
 

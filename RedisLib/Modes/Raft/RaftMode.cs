@@ -10,8 +10,6 @@ internal sealed class RaftMode : TopologyMode
 
     public override string Name => "raft";
 
-    public override bool CanLoseWrites => false;
-
     public override IRedisConnection CreateConnection(RedisOptions options, ILoggerFactory loggerFactory) =>
         new RaftConnection(options, loggerFactory);
 

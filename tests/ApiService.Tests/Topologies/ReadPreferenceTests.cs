@@ -1,8 +1,8 @@
-using ApiService.Clients;
+using ApiService.Topologies;
 using Microsoft.Extensions.Configuration;
 using RedisLib;
 
-namespace ApiService.Tests.Clients;
+namespace ApiService.Tests.Topologies;
 
 public sealed class ReadPreferenceTests
 {
@@ -18,7 +18,7 @@ public sealed class ReadPreferenceTests
         using var configuration = new ConfigurationManager();
         (configuration[$"ConnectionStrings:{name}"], configuration[setting]) = ("localhost:6379", value);
 
-        configuration.ReadFromReplicasByDefault(name);
+        ConfiguredTopologies.ReadFromReplicasByDefault(configuration, name);
 
         Assert.Equal(expected, RedisSettings.Read(configuration, name).ReadFrom);
     }
