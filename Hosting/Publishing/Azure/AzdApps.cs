@@ -6,15 +6,15 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>Adjusts the environment variables of the apps that azd generates, in an application that has no nodes.</summary>
 /// <remarks>
-/// These apps can't read the <see cref="SecretStore"/>. Each variable that contains a generated secret is therefore copied to a key vault
-/// that azd creates, and the app refers to that copy.
+/// These apps can't read the <see cref="SecretStore"/>. Each variable that contains a secret parameter is therefore copied to a key vault
+/// that azd creates. The app refers to that copy, and gets a <see cref="SecretsDigest"/> so that it restarts when a copy changes.
 /// </remarks>
 internal static class AzdApps
 {
     private const string EntryName = "redisvault";
     private const string ConnectionStringPrefix = "ConnectionStrings__";
 
-    /// <summary>Adjusts the apps, and returns the store of their generated secrets.</summary>
+    /// <summary>Adjusts the apps, and returns the store of their secrets.</summary>
     public static async Task<SecretStore> PrepareAsync(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
@@ -24,14 +24,14 @@ internal static class AzdApps
             app.Annotations.Add(new EnvironmentCallbackAnnotation(context => RemoveAliases(context.EnvironmentVariables)));
             var values = await new ServiceReader(services, log).ReadVariablesAsync(app, cancellationToken).ConfigureAwait(false);
             variables.AddRange(
-                values.Where(one => SecretStore.GetGenerated(one.Value).Any()).Select(one => new Variable(app, one.Key, one.Value)));
+                values.Where(one => SecretStore.GetSecrets(one.Value).Any()).Select(one => new Variable(app, one.Key, one.Value)));
         }
 
         var copies = variables.Where(variable => variable.Value.Parts.All(IsKnownAtProvisioning)).ToArray();
-        var store = new SecretStore([], copies.Select(copy => copy.Value));
+        var store = new SecretStore([], variables.Select(variable => variable.Value));
         foreach (var variable in variables.Except(copies))
         {
-            foreach (var secret in SecretStore.GetGenerated(variable.Value))
+            foreach (var secret in SecretStore.GetSecrets(variable.Value))
             {
                 store.Share(secret, $"The variable {variable.Name} of {variable.App.Name}", log);
             }
@@ -39,13 +39,20 @@ internal static class AzdApps
 
         foreach (var copy in copies)
         {
-            copy.App.Annotations.Add(new EnvironmentCallbackAnnotation(
-                context => context.EnvironmentVariables[copy.Name] = new VaultReference(copy.SecretName)));
+            copy.App.Annotations.Add(new EnvironmentCallbackAnnotation(context =>
+            {
+                context.EnvironmentVariables[copy.Name] = new VaultReference($"secretOutputs.{copy.SecretName}");
+                context.EnvironmentVariables[SecretsDigest.Name] = new VaultReference($"outputs.{GetDigestOutput(copy.App)}");
+            }));
         }
 
         if (copies.Length > 0)
         {
             AddVault(model, copies, store);
+        }
+
+        if (store.Secrets.Count > 0)
+        {
             store.AddTo(model, log);
         }
 
@@ -77,6 +84,8 @@ internal static class AzdApps
         _ => ((IManifestExpressionProvider)part).ValueExpression.Split('.') is [_, "outputs", _],
     };
 
+    private static string GetDigestOutput(IResource app) => $"{BicepText.ToIdentifier(app.Name)}_digest";
+
     private static void AddVault(DistributedApplicationModel model, Variable[] copies, SecretStore store)
     {
         var parameters = new BicepParameters();
@@ -90,15 +99,21 @@ internal static class AzdApps
             }
 
             """));
+        var digests = string.Concat(copies.GroupBy(copy => copy.App, copy => values.Write(copy.Value)).Select(app => $$"""
+
+            #disable-next-line outputs-should-not-contain-secrets
+            output {{GetDigestOutput(app.Key)}} string = {{SecretsDigest.Write($"[{string.Join(", ", app)}]", values)}}
+
+            """));
         var text = $$"""
-            // Copies the environment variables that contain generated secrets to the key vault that the apps read.
+            // Copies the environment variables that contain secret parameters to the key vault that the apps read.
             #disable-next-line no-unused-params
             {{parameters}}param keyVaultName string
             {{values.Declarations}}
             resource vault 'Microsoft.KeyVault/vaults@2023-07-01' existing = {
               name: keyVaultName
             }
-            {{secrets}}
+            {{secrets}}{{digests}}
             """;
         model.Resources.Add(new ManifestEntry(EntryName, context =>
         {
@@ -117,8 +132,8 @@ internal static class AzdApps
         public string SecretName => $"{App.Name}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Name)).AsSpan(0, 8))}";
     }
 
-    private sealed class VaultReference(string secret) : IManifestExpressionProvider
+    private sealed class VaultReference(string member) : IManifestExpressionProvider
     {
-        public string ValueExpression => $"{{{EntryName}.secretOutputs.{secret}}}";
+        public string ValueExpression => $"{{{EntryName}.{member}}}";
     }
 }

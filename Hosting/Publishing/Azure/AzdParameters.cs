@@ -6,10 +6,7 @@ using RedisTopologies.Hosting.Publishing.Variables;
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
 /// <summary>Looks up parameter values in azd's environment files.</summary>
-/// <remarks>
-/// azd doesn't pass these values to the AppHost or say which environment it's publishing, so all environments are searched. In the worst
-/// case, azd prompts for a value that the current environment doesn't have.
-/// </remarks>
+/// <remarks>azd doesn't pass these values to the AppHost.</remarks>
 internal static partial class AzdParameters
 {
     private const string Folder = ".azure";
@@ -27,23 +24,29 @@ internal static partial class AzdParameters
     /// Returns the path of an azd environment file that sets the parameter, or null if there is none. The value isn't returned because azd
     /// stores secrets elsewhere.
     /// </summary>
+    /// <remarks>All environments are searched. In the worst case, azd prompts for a value that the current one doesn't have.</remarks>
     /// <param name="directory">The AppHost directory.</param>
     /// <param name="parameter">The parameter name.</param>
     public static string? FindFile(string directory, string parameter) =>
         GetEnvironments(directory).SelectMany(environment => FindFiles(environment, parameter)).FirstOrDefault();
 
     /// <summary>Throws if the user has set a parameter in one place, but azd would use another value from another place.</summary>
-    /// <remarks>The current azd environment is unknown, so this method throws only if all environments have the conflict.</remarks>
+    /// <remarks>This method checks the selected azd environment, because the AppHost doesn't get azd's <c>-e</c> option.</remarks>
     /// <exception cref="DistributedApplicationException">azd would ignore a value.</exception>
     public static void RejectHiddenValue(IConfiguration configuration, string parameter)
     {
-        var shell = configuration[GetVariableName(parameter)];
-        var conflicts = GetEnvironments(configuration["AppHost:Directory"]!).Select(one => FindConflict(one, parameter, shell)).ToArray();
-        if (conflicts.Length > 0 && conflicts.All(conflict => conflict is not null))
+        var environment = GetEnvironments(configuration["AppHost:Directory"]!).FirstOrDefault(one => IsSelected(one, configuration));
+        if (environment is not null && FindConflict(environment, parameter, configuration[GetVariableName(parameter)]) is { } conflict)
         {
-            throw new DistributedApplicationException($"{parameter}: {conflicts[0]} Remove the one that you don't want.");
+            throw new DistributedApplicationException(
+                $"{parameter}: {conflict} Remove the one that you don't want. To deploy another environment, run azd env select.");
         }
     }
+
+    private static bool IsSelected(string environment, IConfiguration configuration) =>
+        Path.GetFileName(environment) == (configuration["AZURE_ENV_NAME"] is { Length: > 0 } name
+            ? name
+            : ReadConfiguration(Path.GetDirectoryName(environment)!)?["defaultEnvironment"]?.ToString());
 
     private static string? FindConflict(string environment, string parameter, string? shell)
     {
@@ -52,7 +55,7 @@ internal static partial class AzdParameters
         var isGenerated = configured is not null
             && (configured.StartsWith("vault://", StringComparison.Ordinal) || Placeholder.IsMatch(configured));
 
-        // azd uses the first of these places that has the parameter, even if the value is empty.
+        // A saved variable hides the shell variable even if it's empty. If the resulting variable is empty, azd uses the configuration.
         (string Place, string? Value)[] places =
         [
             ($"{variable} in {Path.Combine(environment, VariablesFile)}",
@@ -60,9 +63,10 @@ internal static partial class AzdParameters
             ($"the shell variable {variable}", shell),
             ($"the value in {Path.Combine(environment, ConfigurationFile)}", isGenerated ? null : configured),
         ];
-        var used = places.FirstOrDefault(place => place.Value is not null);
-        return places.Where(place => !string.IsNullOrEmpty(place.Value) && place.Value != used.Value)
-            .Select(hidden => $"azd would ignore {hidden.Place}, because {used.Place} takes precedence.").FirstOrDefault();
+        var first = places.FirstOrDefault(place => place.Value is not null);
+        var used = first.Value is "" ? configured : first.Value;
+        return places.Where(place => !string.IsNullOrEmpty(place.Value) && place.Value != used)
+            .Select(hidden => $"azd would ignore {hidden.Place}, because {first.Place} takes precedence.").FirstOrDefault();
     }
 
     /// <summary>
@@ -96,9 +100,10 @@ internal static partial class AzdParameters
     }
 
     private static JsonNode? ReadConfiguration(string environment, string parameter) =>
-        Path.Combine(environment, ConfigurationFile) is var file && File.Exists(file)
-            ? JsonNode.Parse(File.ReadAllText(file))?["infra"]?["parameters"]?[parameter.Replace('-', '_')]
-            : null;
+        ReadConfiguration(environment)?["infra"]?["parameters"]?[parameter.Replace('-', '_')];
+
+    private static JsonNode? ReadConfiguration(string directory) =>
+        Path.Combine(directory, ConfigurationFile) is var file && File.Exists(file) ? JsonNode.Parse(File.ReadAllText(file)) : null;
 
     private static VariableFile ReadVariables(string environment) =>
         new(Path.Combine(environment, VariablesFile) is var file && File.Exists(file) ? File.ReadAllText(file) : "", hasQuotes: true);

@@ -64,7 +64,7 @@ internal static class AzureManifest
             : await PrepareOwnEnvironmentAsync(starting, log, cancellationToken).ConfigureAwait(false);
         var sizes = model.Resources.OfType<RedisTopologyResource>().Where(topology => topology.Publication!.Managed is not null)
             .SelectMany(topology => new[] { ManagedRedisParameters.CreateSku(topology), ManagedRedisParameters.CreateLocation(topology) });
-        foreach (var parameter in store.Secrets.Where(SecretStore.IsGenerated).Concat(sizes))
+        foreach (var parameter in store.Secrets.Concat(sizes))
         {
             AzdParameters.RejectHiddenValue(starting.Services.GetRequiredService<IConfiguration>(), parameter.Name);
         }

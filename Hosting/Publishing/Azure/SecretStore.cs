@@ -4,7 +4,7 @@ using RedisTopologies.Hosting.Publishing.Application;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
-/// <summary>Represents the place in Azure that holds every generated secret, and every other secret that nodes use.</summary>
+/// <summary>Represents the place in Azure that holds the secret parameters of nodes and apps.</summary>
 /// <remarks>
 /// azd generates different values on each machine, and <c>azd provision</c> and <c>azd deploy</c> read parameters from different places.
 /// Therefore only <c>azd provision</c> reads these parameters, and nodes and apps get their values from the store. The store is a Container
@@ -16,19 +16,20 @@ internal sealed class SecretStore
     /// <summary>The manifest expression for the name of the job. A Bicep file that uses it is deployed after the store's update.</summary>
     public const string JobName = $"{{{EntryName}.outputs.name}}";
 
-    /// <summary>The name of the parameter that identifies an azd environment. Its first value is stored as the salt of digests.</summary>
+    /// <summary>The name of the parameter whose first value is stored as the salt of digests.</summary>
     public const string SaltName = "redisenvironment-salt";
 
     public const string BackupEntryName = "redisstore-backup";
 
     private const string EntryName = "redisstore";
+    private const string ForceName = "redisstore-force";
     private const string BackupFile = "redis-secrets-backup.bicep";
 
     private readonly TopologyDeployment[] _topologies;
 
     /// <summary>
-    /// The generated secrets that azd also passes to a resource that can't read the store. Each provisioning overwrites them, so that apps
-    /// get the same value as that resource.
+    /// The generated secrets that azd also passes to a resource that can't read the store. They have no placeholder, so each machine must
+    /// send the stored value.
     /// </summary>
     private readonly HashSet<ParameterResource> _shared = [];
 
@@ -40,7 +41,7 @@ internal sealed class SecretStore
         _topologies = [.. topologies];
         Secrets =
         [
-            .. _topologies.SelectMany(topology => topology.Secrets.Values).Concat(values.SelectMany(GetGenerated))
+            .. _topologies.SelectMany(topology => topology.Secrets.Values).Concat(values.SelectMany(GetSecrets))
                 .DistinctBy(secret => secret.Name, StringComparer.Ordinal).OrderBy(secret => secret.Name, StringComparer.Ordinal),
         ];
     }
@@ -52,8 +53,8 @@ internal sealed class SecretStore
 
     public static bool IsGenerated(ParameterResource parameter) => parameter is { Secret: true, Default: GenerateParameterDefault };
 
-    public static IEnumerable<ParameterResource> GetGenerated(PublishedValue value) =>
-        value.Parts.Select(part => part is UriPart encoded ? encoded.Part : part).OfType<ParameterResource>().Where(IsGenerated);
+    public static IEnumerable<ParameterResource> GetSecrets(PublishedValue value) =>
+        value.Parts.Select(part => part is UriPart encoded ? encoded.Part : part).OfType<ParameterResource>().Where(one => one.Secret);
 
     /// <summary>Adds the store's manifest entries to the application model.</summary>
     public void AddTo(DistributedApplicationModel model, PublicationLog log)
@@ -64,16 +65,16 @@ internal sealed class SecretStore
         // Insert the store before the parameters, because its callback changes their defaults.
         model.Resources.Insert(0, new ManifestEntry(EntryName, async context =>
         {
-            await FindSharedAsync(model, context, log).ConfigureAwait(false);
+            await ConnectResourcesAsync(model, context, log).ConfigureAwait(false);
             await WriteAsync(context, environment).ConfigureAwait(false);
         }));
         model.Resources.Insert(0, new ManifestEntry(BackupEntryName, context => WriteBackupAsync(context, environment)));
     }
 
-    /// <summary>Records that a resource gets a generated secret directly from azd.</summary>
+    /// <summary>Records that a resource gets a secret directly from azd.</summary>
     public void Share(ParameterResource secret, string resource, PublicationLog log)
     {
-        if (_shared.Add(secret))
+        if (IsGenerated(secret) && _shared.Add(secret))
         {
             log.Warn(
                 secret.Name,
@@ -82,24 +83,45 @@ internal sealed class SecretStore
         }
     }
 
-    /// <summary>Finds the secrets that other Azure resources or image builds get directly from azd.</summary>
-    private async Task FindSharedAsync(DistributedApplicationModel model, ManifestPublishingContext context, PublicationLog log)
+    private static ParameterResource AddOptional(string name, ManifestPublishingContext context)
+    {
+        var parameter = new ParameterResource(name, _ => string.Empty, secret: true) { Default = Placeholder.CreateDefault() };
+        context.TryAddDependentResources(parameter);
+        return parameter;
+    }
+
+    /// <summary>
+    /// Makes other Azure resources use the stored secrets. Records the secrets that can only come from azd, because an image build uses
+    /// them or they're part of a longer value.
+    /// </summary>
+    private async Task ConnectResourcesAsync(DistributedApplicationModel model, ManifestPublishingContext context, PublicationLog log)
     {
         var reader = new ValueReader(resource => resource.Name, new(NullLogger.Instance, PublishingTargets.Azd));
+        var outputs = new List<ParameterResource>();
         foreach (var resource in model.Resources.Where(resource => !resource.IsExcludedFromPublish()))
         {
             var values = resource.Annotations.OfType<DockerfileBuildAnnotation>()
                 .SelectMany(build => build.BuildArguments.Values.Concat(build.BuildSecrets.Values));
-            if (resource is IResourceWithParameters bicep)
+            if (resource is IResourceWithParameters bicep && await KnownParameters.DiscoverAsync(bicep, context).ConfigureAwait(false))
             {
-                await KnownParameters.DiscoverAsync(bicep, context).ConfigureAwait(false);
-                values = values.Concat(bicep.Parameters.Values);
+                var whole = bicep.Parameters.Values.OfType<ParameterResource>().Where(Secrets.Contains).ToArray();
+                values = values.Concat(bicep.Parameters.Values.Except(whole));
+                if (whole.Length > 0)
+                {
+                    StoreOutputs.Redirect(bicep, whole);
+                    outputs.AddRange(whole);
+                }
             }
 
-            foreach (var secret in values.Select(reader.Read).SelectMany(GetGenerated).Where(Secrets.Contains))
+            foreach (var secret in values.Select(reader.Read).SelectMany(GetSecrets).Where(Secrets.Contains))
             {
                 Share(secret, resource.Name, log);
             }
+        }
+
+        if (outputs.Count > 0)
+        {
+            context.TryAddDependentResources(StoreOutputs.CreateEntry([.. outputs.Distinct()]));
         }
     }
 
@@ -121,8 +143,7 @@ internal sealed class SecretStore
     /// </summary>
     private Task WriteAsync(ManifestPublishingContext context, string environment)
     {
-        var salt = new ParameterResource(SaltName, _ => string.Empty, secret: true) { Default = Placeholder.CreateDefault() };
-        context.TryAddDependentResources(salt);
+        var (salt, force) = (AddOptional(SaltName, context), AddOptional(ForceName, context));
         var inputs = new List<SecretInput>();
         foreach (var secret in Secrets)
         {
@@ -138,7 +159,7 @@ internal sealed class SecretStore
             inputs.Add(new(secret, initial));
         }
 
-        var (text, parameters) = SecretStoreTemplate.Write(inputs, salt, _topologies);
+        var (text, parameters) = SecretStoreTemplate.Write(inputs, salt, force, _topologies);
         return BicepEntry.WriteAsync(
             context, SecretStoreTemplate.File, text, [new("containerAppEnvironmentId", environment), .. parameters]);
     }

@@ -7,10 +7,11 @@ internal static class SecretStoreTemplate
 
     /// <summary>Returns the file's text, and the manifest expressions for all parameters except the environment's ID.</summary>
     public static (string Text, IEnumerable<KeyValuePair<string, string>> Parameters) Write(
-        IEnumerable<SecretInput> inputs, ParameterResource salt, IReadOnlyList<TopologyDeployment> topologies)
+        IEnumerable<SecretInput> inputs, ParameterResource salt, ParameterResource force, IReadOnlyList<TopologyDeployment> topologies)
     {
         var parameters = new BicepParameters();
         var saltValue = parameters.Declare(salt.ValueExpression, isSecret: true);
+        var forceValue = parameters.Declare(force.ValueExpression, isSecret: true);
         var inputLines = string.Concat(inputs.Select(input => WriteInput(input, parameters)));
         var text = $$"""
             // Updates the application's secrets.
@@ -21,9 +22,9 @@ internal static class SecretStoreTemplate
             param earlierNodes array
 
             var unset = {{Placeholder.Length}}
-            var salt = {{saltValue}}
+            var force = {{forceValue}}
             var inputs = [
-              { name: '{{SecretStore.SaltName}}', variable: '', value: '', initial: salt, length: 0 }
+              { name: '{{SecretStore.SaltName}}', variable: '', value: '', initial: {{saltValue}}, length: 0, remedy: '' }
             {{inputLines}}]
             {{string.Concat(topologies.Select(WriteNode))}}
             var deployed = flatten([{{string.Join(", ", topologies.Select(topology => $"{GetIdentifier(topology)}_secrets"))}}])
@@ -42,7 +43,7 @@ internal static class SecretStoreTemplate
     private static string WriteInput(SecretInput input, BicepParameters parameters)
     {
         // The length of the values that azd generates from the default.
-        var length = input.Initial?.Default is GenerateParameterDefault rules
+        var length = (input.Initial ?? input.Parameter).Default is GenerateParameterDefault rules
             ? Math.Max(rules.MinLength, rules.MinLower + rules.MinUpper + rules.MinNumeric + rules.MinSpecial)
             : 0;
         return $$"""
@@ -52,9 +53,19 @@ internal static class SecretStoreTemplate
                 value: {{parameters.Declare(input.Parameter.ValueExpression, isSecret: true)}}
                 initial: {{(input.Initial is null ? "''" : parameters.Declare(input.Initial.ValueExpression, isSecret: true))}}
                 length: {{length}}
+                remedy: {{BicepText.Quote(GetRemedy(input))}}
               }
 
             """;
+    }
+
+    /// <summary>Returns what the user can do if the store rejects a value.</summary>
+    private static string GetRemedy(SecretInput input)
+    {
+        var name = input.Parameter.Name;
+        return input.Initial is null
+            ? $"Set it to the secret {SecretStore.GetSecretName(name)} of the job redis-secrets, or choose a new value."
+            : $"Remove the variable and run azd env config unset infra.parameters.{name.Replace('-', '_')}, or choose a new value.";
     }
 
     /// <summary>Returns the declarations that read the secrets of a topology's first node, under their names in the store.</summary>
@@ -81,5 +92,5 @@ internal static class SecretStoreTemplate
 
 /// <summary>Describes the parameters that provide a stored secret.</summary>
 /// <param name="Parameter">The parameter that the user can set.</param>
-/// <param name="Initial">The parameter that generates the first value, or null if the store always takes the parameter's value.</param>
+/// <param name="Initial">The parameter that generates the first value, or null if each machine must send the value.</param>
 internal sealed record SecretInput(ParameterResource Parameter, ParameterResource? Initial);

@@ -1,7 +1,7 @@
 // Decides the value of each secret, and saves it in the store that nodes and apps read. The lines above define these variables:
-//   inputs    Each secret's name, and the value that azd sent. A generated secret also has an initial value and that value's length.
+//   inputs    Each secret's name, the value that azd sent, an optional initial value, the length of generated values, and error text.
 //   deployed  The secrets of nodes that were deployed before the store existed.
-//   salt      A random value that identifies the local azd environment, which is called the sender here.
+//   force     The codes that allow rejected values, separated by commas.
 //   unset     The length of the values that azd generates for parameters that the user hasn't set.
 resource backup 'Microsoft.App/jobs@2025-07-01' existing = {
   name: backupName
@@ -9,49 +9,48 @@ resource backup 'Microsoft.App/jobs@2025-07-01' existing = {
 
 #disable-next-line BCP077
 var stored = map(backup.listSecrets().value, secret => { name: secret.name, value: secret.value })
-var sender = guid(salt)
 
-// A sender that has deployed version 0.7 or earlier has a shorter salt, and still sends the passwords that azd generated for it.
-var isEarlierSender = length(salt) != unset
-
-// A secret's history has a digest of each value that it has had, and of the last value from each sender that has changed it.
-var states = map(inputs, input => {
+// Azure can't call a list function in a lambda, and Bicep inlines the variables that contain one. Pass them in as a lambda's argument.
+// A secret's history has a digest of the previous value for each change.
+var states = flatten(map([{ stored: stored, all: concat(stored, deployed) }], known => map(inputs, input => {
   input: input
-  digest: guid(input.value)
-  isSet: !empty(input.value) && !(length(input.value) == unset && input.value == toLower(input.value))
-  current: filter(concat(stored, deployed), secret => secret.name == input.name)[?0].?value ?? ''
-  history: json(filter(stored, secret => secret.name == '${input.name}--history')[?0].?value ?? '{"values":[],"senders":{}}')
-})
+  isPlaceholder: length(input.value) == unset && input.value == toLower(input.value) && input.length > 0
+  current: filter(known.all, secret => secret.name == input.name)[?0].?value ?? ''
+  history: json(filter(known.stored, secret => secret.name == '${input.name}--history')[?0].?value ?? '[]')
+})))
 
-// A secret that isn't generated always takes the sent value. For a generated one, the first matching rule applies:
-//   1. If the user hasn't set it, keep the current value, or else use the initial one.
-//   2. If there's no other current value, use the sent one.
-//   3. If the sender is in the history, use its value only if that has changed, so that it can't undo a teammate's change.
-//   4. If azd generated the value for an earlier version, keep the current one.
-//   5. Use a value that the secret has never had. Reject any other, which could be either outdated or a rollback.
-var decisions = map(states, state => {
+// A secret that the user hasn't set keeps its value. A code includes the number of changes, so it allows only one of them.
+var proposals = map(states, state => {
   state: state
-  value: empty(state.input.initial) ? state.input.value
-    : !state.isSet ? (empty(state.current) ? state.input.initial : state.current)
-    : empty(state.current) || state.input.value == state.current ? state.input.value
-    : contains(state.history.senders, sender) ? (state.history.senders[sender] == state.digest ? state.current : state.input.value)
-    : isEarlierSender && length(state.input.value) == state.input.length ? state.current
-    : !contains(state.history.values, state.digest) ? state.input.value
-    : fail('${state.input.variable} has a value that a later deployment replaced. Remove the setting, or choose a new value.')
+  code: '${state.input.name}:${length(state.history)}'
+  value: !empty(state.input.initial) && (empty(state.input.value) || state.isPlaceholder)
+    ? (empty(state.current) ? state.input.initial : state.current)
+    : state.input.value
 })
 
-var updated = flatten(map(decisions, next => [
-  { name: next.state.input.name, value: next.value }
-  {
-    name: '${next.state.input.name}--history'
-    value: string(empty(next.state.input.initial) ? next.state.history : {
-      values: union(next.state.history.values, [guid(next.state.current), guid(next.value)])
-      senders: isEarlierSender || contains(next.state.history.senders, sender) || (next.state.isSet && next.value != next.state.current)
-        ? union(next.state.history.senders, { '${sender}': next.state.digest })
-        : next.state.history.senders
-    })
-  }
-]))
+// Reject a change that the user might not have intended. A placeholder is rejected if an image or app would use it as the secret.
+var decisions = map(proposals, next => {
+  input: next.state.input
+  value: next.value
+  history: concat(next.state.history, empty(next.state.current) || next.value == next.state.current ? [] : [guid(next.state.current)])
+  problem: next.state.isPlaceholder && empty(next.state.input.initial) ? 'isn\'t set'
+    : empty(next.state.current) || next.value == next.state.current || contains(split(force, ','), next.code) ? ''
+    : contains(next.state.history, guid(next.value)) ? 'has a value that a later deployment replaced (code ${next.code})'
+    : next.state.input.length > 0 && length(next.value) == next.state.input.length
+      ? 'differs from the stored secret, and has ${next.state.input.length} characters like a value that azd generated (code ${next.code})'
+      : ''
+})
+
+var advice = 'To deploy a value that has a code anyway, set AZURE_REDISSTORE_FORCE to that code. Separate several codes with commas.'
+var updated = flatten(map([{ all: decisions }], result => empty(filter(result.all, one => !empty(one.problem)))
+  ? flatten(map(result.all, one => [
+      { name: one.input.name, value: one.value }
+      { name: '${one.input.name}--history', value: string(one.history) }
+    ]))
+  : fail(join(concat(
+      map(filter(result.all, one => !empty(one.problem)), one => '${one.input.variable} ${one.problem}. ${one.input.remedy}'),
+      [advice]
+    ), ' '))))
 
 // Keep the secrets that the AppHost no longer has. Their nodes may still be running, or belong to another branch.
 var names = flatten(map(inputs, input => [input.name, '${input.name}--history']))

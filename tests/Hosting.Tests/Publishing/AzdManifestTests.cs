@@ -126,9 +126,12 @@ public sealed class AzdManifestTests : IDisposable
     [InlineData("AZURE_RAFT_PASSWORD=\"hidden1\"", "OTHER", "hidden3", "config.json, because AZURE_RAFT_PASSWORD in")]
     [InlineData("AZURE_RAFT_PASSWORD=\"hidden1\"", "OTHER", "vault://1/2", null)]
     [InlineData("", "AZURE_RAFT_PASSWORD", "hidden2", null)]
+    [InlineData("AZURE_RAFT_PASSWORD=\"\"", "OTHER", "hidden3", null)]
     public async Task A_value_that_azd_would_ignore_fails_the_apphost(string saved, string shell, string configured, string? expected)
     {
         var environment = Directory.CreateDirectory(Path.Combine(_project.AppHostDirectory, ".azure", "production")).FullName;
+        Directory.CreateDirectory(Path.Combine(environment, "../other"));
+        await File.WriteAllTextAsync(Path.Combine(environment, "../config.json"), """{ "defaultEnvironment": "production" }""");
         await File.WriteAllTextAsync(Path.Combine(environment, ".env"), saved);
         await File.WriteAllTextAsync(
             Path.Combine(environment, "config.json"), $$"""{ "infra": { "parameters": { "raft_password": "{{configured}}" } } }""");
@@ -143,6 +146,26 @@ public sealed class AzdManifestTests : IDisposable
         Assert.Equal(expected is null, error is null);
         Assert.Contains(expected ?? string.Empty, error?.Message ?? string.Empty, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", error?.Message ?? string.Empty, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("production", "other", true)]
+    [InlineData("other", "production", false)]
+    public async Task Only_the_environment_that_the_shell_names_is_checked(string named, string selected, bool isRejected)
+    {
+        var environment = Directory.CreateDirectory(Path.Combine(_project.AppHostDirectory, ".azure", "production")).FullName;
+        Directory.CreateDirectory(Path.Combine(environment, "../other"));
+        await File.WriteAllTextAsync(Path.Combine(environment, "../config.json"), $$"""{ "defaultEnvironment": "{{selected}}" }""");
+        await File.WriteAllTextAsync(Path.Combine(environment, ".env"), "AZURE_CACHE_CONNECTIONSTRING=one");
+
+        var error = await Record.ExceptionAsync(() => _project.PublishAsync(builder =>
+        {
+            (builder.Configuration["AZURE_ENV_NAME"], builder.Configuration["AZURE_CACHE_CONNECTIONSTRING"]) = (named, "two");
+            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisSentinel("cache").PublishAsConnectionString());
+        }));
+
+        Assert.Equal(isRejected, error is not null);
+        Assert.Equal(isRejected, error?.Message.Contains("would ignore the shell variable", StringComparison.Ordinal) ?? false);
     }
 
     /// <summary>azd names a secret after its variable, with hyphens in place of underscores.</summary>

@@ -1,10 +1,14 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using RedisTopologies.Hosting.Publishing.Azure;
 
 namespace Hosting.Tests.Publishing;
 
 /// <summary>Deploys one application from several machines, and compares the secrets that its nodes and apps get.</summary>
 public sealed class AzureSecretTests : IDisposable
 {
+    private const string Force = "redisstore-force";
+
     private readonly AzureMock _azure = new();
     private readonly AzdProject _first = new();
     private readonly AzdProject _second = new();
@@ -17,13 +21,18 @@ public sealed class AzureSecretTests : IDisposable
     }
 
     [Fact]
-    public async Task No_service_reads_a_generated_secret_or_a_secret_of_the_nodes_from_azd()
+    public async Task No_service_reads_a_secret_parameter_from_azd()
     {
-        await _first.PublishAsync(AddEverything);
+        await _first.PublishAsync(builder =>
+        {
+            AddEverything(builder);
+            builder.AddContainer("other", "other").WithReference(builder.AddRedisSentinel("existing").PublishAsConnectionString());
+        });
 
         var secrets = _first.Entries.Where(entry => (bool?)entry.Value!["inputs"]?["value"]?["secret"] == true).Select(entry => entry.Key);
         var services = _first.Entries.Select(entry => entry.Value!["deployment"]?["params"]?.ToJsonString()).OfType<string>().ToArray();
-        Assert.Equal(2, services.Length);
+        Assert.Equal(3, services.Length);
+        Assert.Contains("existing-connectionstring", secrets);
         Assert.Contains("api-key", secrets);
         Assert.All(secrets, secret => Assert.DoesNotContain($"{{{secret}.", string.Concat(services), StringComparison.Ordinal));
     }
@@ -63,29 +72,49 @@ public sealed class AzureSecretTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task An_outdated_value_does_not_undo_a_change_but_a_machine_can_return_to_an_earlier_value()
+    public async Task No_template_calls_a_list_function_in_a_lambda()
+    {
+        await _first.PublishAsync(AddEverything);
+        using var bicep = new BicepServer();
+
+        foreach (var module in _first.Entries.Select(entry => entry.Value!["deployment"] ?? entry.Value).Where(one => one["path"] != null))
+        {
+            var template = await bicep.CompileAsync(_first.GetPath(module["path"]));
+
+            // Match each lambda up to its closing parenthesis.
+            var lambdas = Regex.Matches(
+                template, @"lambda\((?>[^()]+|(?<open>\()|(?<-open>\)))*\)", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(5));
+            Assert.All(lambdas, lambda => Assert.DoesNotMatch(@"\b(list\w*|reference)\(", lambda.Value));
+            Assert.True(lambdas.Count > 0 || !template.Contains("listSecrets", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_replaced_value_is_rejected_unless_it_is_forced_and_a_code_works_once()
     {
         await PublishAsync(AddGroup);
         Assert.Equal("one", await UpAsync(_first, "one"));
         Assert.Equal("two", await UpAsync(_second, "two"));
+        await AssertRejectedAsync(_first, "AZURE_RAFT_PASSWORD has a value that a later deployment replaced (code raft-password:1)");
 
-        Assert.Equal("two", await UpAsync(_first, "one"));
-        Assert.Equal("one", await UpAsync(_second, "one"));
+        _first.Variables[Force] = "other:0,raft-password:1";
+        Assert.Equal("one", await UpAsync(_first));
 
-        using var pipeline = new AzdProject();
-        await pipeline.PublishAsync(AddGroup);
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => UpAsync(pipeline, "two"));
-        Assert.Contains("AZURE_RAFT_PASSWORD has a value that a later deployment replaced", error.Message, StringComparison.Ordinal);
-        Assert.Equal("one", await UpAsync(pipeline, "one"));
+        // azd pipeline config copies a machine's settings, including the code.
+        _second.Variables[Force] = _first.Variables[Force];
+        await AssertRejectedAsync(_second, "(code raft-password:2). Remove the variable");
+        _second.Variables.Remove("raft-password");
+        Assert.Equal("one", await UpAsync(_second));
     }
 
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Nodes_that_were_deployed_without_the_store_keep_their_secrets(bool hasOtherValues)
+    public async Task Nodes_that_were_deployed_without_the_store_keep_their_secrets(bool isLastDeployer)
     {
-        var (deployed, other, chosen) = (new string('d', 22), new string('o', 22), new string('c', 22));
+        var (deployed, other) = (new string('d', 22), new string('o', 22));
         await _azure.DeployAsync("0.7", $$"""
             resource share 'Microsoft.Storage/storageAccounts/fileServices/shares@2024-01-01' = {
               name: 'files${uniqueString(resourceGroup().id)}/default/raft-1'
@@ -104,18 +133,32 @@ public sealed class AzureSecretTests : IDisposable
             AddGroup(builder);
             builder.AddRedisServer("added").PublishAsContainer();
         });
-        (_first.Parameters["redisenvironment-salt"], _first.Parameters["raft-password"]) = (new('1', 32), deployed);
-        if (hasOtherValues)
+        if (isLastDeployer)
         {
-            (_second.Parameters["redisenvironment-salt"], _second.Parameters["raft-password"]) = (new('2', 32), other);
+            (_first.Parameters["raft-password"], _first.Parameters["raft-raft-secret"]) = (deployed, "peer");
         }
 
-        Assert.Equal(deployed, await UpAsync(_second));
-        Assert.Equal("peer", _azure.GetVariable("raft-1", "PEER_SECRET"));
+        _second.Parameters["raft-password"] = other;
+        await AssertRejectedAsync(_second, "AZURE_RAFT_PASSWORD differs from the stored secret, and has 22 characters");
 
-        // A new password can have the length of a generated one, and the machine that generated the old one doesn't restore it.
-        Assert.Equal(chosen, await UpAsync(_second, chosen));
-        Assert.Equal(chosen, await UpAsync(_first));
+        Assert.Equal(deployed, await UpAsync(_first));
+        Assert.Equal("peer", _azure.GetVariable("raft-1", "PEER_SECRET"));
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_key_from_an_earlier_version_can_be_restored_after_another_machine_has_upgraded()
+    {
+        await PublishAsync(builder => builder.AddContainer("shop", "shop").WithEnvironment("KEY", AddKey(builder))
+            .WithReference(builder.AddRedisSentinel("cache")));
+        _second.Parameters["api-key"] = new('k', 40);
+        await _first.UpAsync(_azure);
+
+        await AssertRejectedAsync(_second, "like a value that azd generated (code api-key:0)");
+        _second.Variables[Force] = "api-key:0";
+        await _second.UpAsync(_azure);
+
+        Assert.Equal(_second.Parameters["api-key"], ReadCopy("shop", "KEY"));
     }
 
     [Fact]
@@ -137,49 +180,85 @@ public sealed class AzureSecretTests : IDisposable
     public async Task Apps_that_azd_generates_get_the_same_secrets_from_a_key_vault()
     {
         await PublishAsync(builder => builder.AddContainer("shop", "shop").WithEnvironment("KEY", AddKey(builder))
-            .WithReference(builder.AddRedisSentinel("cache")).WithReference(builder.AddRedis("plain")));
-        string Read(string app, string variable)
-        {
-            var reference = ((string)_first.Entries[app]!["env"]![variable]!).Trim('{', '}').Split('.');
-            Assert.Equal(["redisvault", "secretOutputs"], reference[..2]);
-            var copy = _azure.Resources[$"Microsoft.KeyVault/vaults/keyVaultName-of-redisvault/secrets/{reference[2]}"];
-            return (string)copy["properties"]!["value"]!;
-        }
+            .WithReference(builder.AddRedisSentinel("cache")).WithReference(builder.AddRedis("plain"))
+            .WithReference(builder.AddRedisSentinel("existing").PublishAsConnectionString()));
+        _first.Variables["existing-connectionstring"] = _second.Variables["existing-connectionstring"] = "host:1";
+        string ReadDigest(string app) =>
+            (string)_azure.Outputs["redisvault"]![((string)_first.Entries[app]!["env"]!["SECRETS_DIGEST"]!).Trim('}').Split('.')[2]]!;
 
         await _first.UpAsync(_azure);
-        var (key, password) = (Read("shop", "KEY"), Read("plain", "REDIS_PASSWORD"));
+        var (key, password) = (ReadCopy("shop", "KEY"), ReadCopy("plain", "REDIS_PASSWORD"));
+        var digests = (Shop: ReadDigest("shop"), Plain: ReadDigest("plain"));
         await _second.UpAsync(_azure);
 
         Assert.True(_first.AzdCreatesEnvironment);
+        Assert.Equal("host:1", ReadCopy("shop", "ConnectionStrings__existing"));
+        Assert.Equal(digests, (ReadDigest("shop"), ReadDigest("plain")));
         Assert.Equal((40, 22), (key.Length, password.Length));
-        Assert.Equal((key, password), (Read("shop", "KEY"), Read("plain", "REDIS_PASSWORD")));
+        Assert.Equal((key, password), (ReadCopy("shop", "KEY"), ReadCopy("plain", "REDIS_PASSWORD")));
 
         _second.Variables["plain-password"] = "a/b";
         await _second.UpAsync(_azure);
 
-        Assert.Equal("a/b", Read("plain", "REDIS_PASSWORD"));
-        Assert.EndsWith(",password=a/b", Read("shop", "ConnectionStrings__plain"), StringComparison.Ordinal);
-        Assert.Contains(":a%2Fb@", Read("shop", "PLAIN_URI"), StringComparison.OrdinalIgnoreCase);
+        Assert.NotEqual(digests.Shop, ReadDigest("shop"));
+        Assert.NotEqual(digests.Plain, ReadDigest("plain"));
+        Assert.Equal("a/b", ReadCopy("plain", "REDIS_PASSWORD"));
+        Assert.EndsWith(",password=a/b", ReadCopy("shop", "ConnectionStrings__plain"), StringComparison.Ordinal);
+        Assert.Contains(":a%2Fb@", ReadCopy("shop", "PLAIN_URI"), StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task An_app_gets_the_value_that_azd_passes_to_another_Azure_resource()
+    public async Task Another_Azure_resource_gets_the_stored_secret_from_every_machine()
     {
+        static void Add(IDistributedApplicationBuilder builder, bool hasDatabase)
+        {
+            var key = AddKey(builder);
+            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisRaft("raft", nodes: 1)).WithEnvironment("KEY", key);
+            if (hasDatabase)
+            {
+                builder.AddResource(new BicepStandIn("database", "output used string = key") { Parameters = { ["key"] = key.Resource } });
+            }
+        }
+
+        await _first.PublishAsync(builder => Add(builder, hasDatabase: false));
+        await _first.UpAsync(_azure);
+        var deployed = _azure.GetVariable("shop", "KEY");
+        _second.Parameters["api-key"] = _first.Parameters["api-key"];
+        await _second.PublishAsync(builder => Add(builder, hasDatabase: true));
+
+        await _second.UpAsync(_azure);
+
+        Assert.Equal((deployed, deployed), ((string?)_azure.Outputs["database"]!["used"], _azure.GetVariable("shop", "KEY")));
+        Assert.DoesNotContain("api_key_value", _second.ExportedOutputs);
+        using var bicep = new BicepServer();
+        var template = await bicep.CompileAsync(_second.GetPath(_second.Entries["redisstore-outputs"]!["path"]));
+        Assert.Equal("securestring", (string?)JsonNode.Parse(template)!["outputs"]!["api_key_value"]!["type"], ignoreCase: true);
+    }
+
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_secret_that_an_image_build_gets_must_be_the_same_on_every_machine()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_first.AppHostDirectory, "Dockerfile"), "FROM scratch");
         await PublishAsync(builder =>
         {
             var key = AddKey(builder);
-            builder.AddResource(new BicepStandIn("database", "output used string = key") { Parameters = { ["key"] = key.Resource } });
-            builder.AddContainer("shop", "shop").WithReference(builder.AddRedisRaft("raft", nodes: 1)).WithEnvironment("KEY", key);
+            builder.AddDockerfile("shop", _first.AppHostDirectory).WithBuildSecret("key", key).WithEnvironment("KEY", key)
+                .WithReference(builder.AddRedisRaft("raft", nodes: 1));
         });
 
         await _first.UpAsync(_azure);
-        await _second.UpAsync(_azure);
-        await _first.DeployAsync(_azure);
+        Assert.Equal(_first.Parameters["api-key"], _azure.GetVariable("shop", "KEY"));
+        await AssertRejectedAsync(_second, "Set it to the secret api-key of the job redis-secrets");
 
-        Assert.Equal(40, _azure.GetVariable("shop", "KEY")!.Length);
-        Assert.Equal((string?)_azure.Outputs["database"]!["used"], _azure.GetVariable("shop", "KEY"));
-        Assert.Contains("Set AZURE_API_KEY to the same value on every machine", _first.Log, StringComparison.Ordinal);
+        // A machine still has a placeholder if it deployed the secret before the build used it.
+        _second.Parameters["api-key"] = new('p', Placeholder.Length);
+        await AssertRejectedAsync(_second, "AZURE_API_KEY isn't set");
+
+        _second.Parameters["api-key"] = _first.Parameters["api-key"];
+        await _second.UpAsync(_azure);
+        Assert.Equal(_first.Parameters["api-key"], _azure.GetVariable("shop", "KEY"));
     }
 
     private static IResourceBuilder<ParameterResource> AddKey(IDistributedApplicationBuilder builder) =>
@@ -210,6 +289,21 @@ public sealed class AzureSecretTests : IDisposable
 
         await machine.UpAsync(_azure);
         return ReadPassword("raft", "REDIS_PASSWORD");
+    }
+
+    private async Task AssertRejectedAsync(AzdProject machine, string expected)
+    {
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => machine.UpAsync(_azure));
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the value of a variable that an app reads from azd's key vault.</summary>
+    private string ReadCopy(string app, string variable)
+    {
+        var reference = ((string)_first.Entries[app]!["env"]![variable]!).Trim('{', '}').Split('.');
+        Assert.Equal(["redisvault", "secretOutputs"], reference[..2]);
+        var copy = _azure.Resources[$"Microsoft.KeyVault/vaults/keyVaultName-of-redisvault/secrets/{reference[2]}"];
+        return (string)copy["properties"]!["value"]!;
     }
 
     private string[] ReadEverything() =>

@@ -26,13 +26,23 @@ internal sealed class BicepServer : IDisposable
     public async Task<JsonNode> SnapshotAsync(string path)
     {
         var metadata = new JsonObject { ["subscriptionId"] = Subscription, ["resourceGroup"] = ResourceGroup, ["location"] = "westus" };
-        var request = new JsonObject
-        {
-            ["jsonrpc"] = "2.0",
-            ["id"] = 1,
-            ["method"] = "bicep/getSnapshot",
-            ["params"] = new JsonObject { ["path"] = path, ["metadata"] = metadata },
-        }.ToJsonString();
+        var result = await CallAsync("bicep/getSnapshot", new() { ["path"] = path, ["metadata"] = metadata });
+        return JsonNode.Parse((string)result["snapshot"]!)!;
+    }
+
+    /// <summary>Returns the ARM template that a Bicep file compiles to.</summary>
+    public async Task<string> CompileAsync(string path) =>
+        (string)(await CallAsync("bicep/compile", new() { ["path"] = path }))["contents"]!;
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.Dispose();
+    }
+
+    private async Task<JsonNode> CallAsync(string method, JsonObject parameters)
+    {
+        var request = new JsonObject { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = parameters }.ToJsonString();
         await _process.StandardInput.WriteAsync($"Content-Length: {request.Length}\r\n\r\n{request}");
         await _process.StandardInput.FlushAsync();
 
@@ -42,13 +52,7 @@ internal sealed class BicepServer : IDisposable
         await _process.StandardOutput.ReadBlockAsync(body);
         var response = JsonNode.Parse(Encoding.Latin1.GetBytes(body))!;
         return response["error"] is { } error
-            ? throw new InvalidOperationException($"{path}: {error["message"]}")
-            : JsonNode.Parse((string)response["result"]!["snapshot"]!)!;
-    }
-
-    public void Dispose()
-    {
-        _process.Kill();
-        _process.Dispose();
+            ? throw new InvalidOperationException($"{parameters["path"]}: {error["message"]}")
+            : response["result"]!;
     }
 }

@@ -1,4 +1,4 @@
-// Copies the environment variables that contain generated secrets to the key vault that the apps read.
+// Copies the environment variables that contain secret parameters to the key vault that the apps read.
 #disable-next-line no-unused-params
 param location string = resourceGroup().location
 param redisstore_outputs_name string
@@ -20,3 +20,12 @@ resource copy0 'Microsoft.KeyVault/vaults/secrets@2023-07-01' = {
   name: 'store-f98103e9217f0992'
   properties: { value: stored['token'] }
 }
+
+resource copy1 'Microsoft.KeyVault/vaults/secrets@2023-07-01' = {
+  parent: vault
+  name: 'store-a854407f6fad42ba'
+  properties: { value: stored['orders'] }
+}
+
+#disable-next-line outputs-should-not-contain-secrets
+output store_digest string = guid(stored['redisenvironment-salt'], string([stored['token'], stored['orders']]))

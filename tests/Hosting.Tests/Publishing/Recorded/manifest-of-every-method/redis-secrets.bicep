@@ -1,9 +1,13 @@
 // Updates the application's secrets.
 param location string = resourceGroup().location
 @secure()
+param orders_value string
+@secure()
 param own_password_value string
 @secure()
 param redisenvironment_salt_value string
+@secure()
+param redisstore_force_value string
 @secure()
 param token_initial_value string
 @secure()
@@ -15,15 +19,24 @@ param backupName string
 param earlierNodes array
 
 var unset = 131
-var salt = redisenvironment_salt_value
+var force = redisstore_force_value
 var inputs = [
-  { name: 'redisenvironment-salt', variable: '', value: '', initial: salt, length: 0 }
+  { name: 'redisenvironment-salt', variable: '', value: '', initial: redisenvironment_salt_value, length: 0, remedy: '' }
+  {
+    name: 'orders'
+    variable: 'AZURE_ORDERS'
+    value: orders_value
+    initial: ''
+    length: 0
+    remedy: 'Set it to the secret orders of the job redis-secrets, or choose a new value.'
+  }
   {
     name: 'own-password'
     variable: 'AZURE_OWN_PASSWORD'
     value: own_password_value
     initial: ''
     length: 0
+    remedy: 'Set it to the secret own-password of the job redis-secrets, or choose a new value.'
   }
   {
     name: 'token'
@@ -31,6 +44,7 @@ var inputs = [
     value: token_value
     initial: token_initial_value
     length: 8
+    remedy: 'Remove the variable and run azd env config unset infra.parameters.token, or choose a new value.'
   }
 ]
 

@@ -1,8 +1,6 @@
 // Deploys store as a container app.
 param location string = resourceGroup().location
 param greeting_value string
-@secure()
-param orders_connectionstring string
 param redisenvironment_outputs_azure_container_apps_environment_id string
 param redisenvironment_outputs_azure_container_registry_endpoint string
 param redisenvironment_outputs_azure_container_registry_managed_identity_id string
@@ -20,7 +18,7 @@ var stored = toObject(store.listSecrets().value, secret => secret.name, secret =
 
 var secrets = [
   { name: 'value-4', value: stored['token'] }
-  { name: 'value-7', value: orders_connectionstring }
+  { name: 'value-7', value: stored['orders'] }
 ]
 
 resource app 'Microsoft.App/containerApps@2025-10-02-preview' = {

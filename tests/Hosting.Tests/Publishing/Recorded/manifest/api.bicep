@@ -3,10 +3,6 @@ param location string = resourceGroup().location
 param api_containerimage string
 param cluster_outputs_hostname string
 param cluster_outputs_name string
-@secure()
-param existing_connectionstring_value string
-@secure()
-param greeting_value string
 param pair_outputs_hostname string
 param pair_outputs_name string
 param redisenvironment_outputs_azure_container_apps_environment_id string
@@ -59,7 +55,7 @@ resource watched_redis 'Microsoft.Cache/redisEnterprise@2025-07-01' existing = {
 }
 
 var secrets = [
-  { name: 'value-3', value: greeting_value }
+  { name: 'value-3', value: stored['greeting'] }
   { name: 'value-4', value: '${single_redis.properties.hostName}:10000,ssl=true,password=${single_redis::database.listKeys().primaryKey}' }
   { name: 'value-9', value: '${pair_redis.properties.hostName}:10000,ssl=true,password=${pair_redis::database.listKeys().primaryKey}' }
   { name: 'value-14', value: '${watched_redis.properties.hostName}:10000,ssl=true,password=${watched_redis::database.listKeys().primaryKey}' }
@@ -67,7 +63,7 @@ var secrets = [
   { name: 'value-24', value: 'group-1:6379,group-2:6379,group-3:6379,password=${stored['group-password']}' }
   { name: 'value-27', value: stored['group-password'] }
   { name: 'value-28', value: 'redis://:${uriComponent(stored['group-password'])}@group-1:6379' }
-  { name: 'value-32', value: existing_connectionstring_value }
+  { name: 'value-32', value: stored['existing-connectionstring'] }
   { name: 'value-33', value: single_redis::database.listKeys().primaryKey }
   { name: 'value-34', value: 'rediss://:${uriComponent(single_redis::database.listKeys().primaryKey)}@${single_redis.properties.hostName}:10000' }
   { name: 'value-35', value: pair_redis::database.listKeys().primaryKey }
