@@ -8,6 +8,12 @@ namespace ApiService.Access;
 /// <remarks>Browsers describe the source of each request in headers that a page can't change. Tools such as curl send none.</remarks>
 internal static class LocalRequests
 {
+    /// <summary>
+    /// The hosts for which every browser sends the <c>Sec-Fetch-*</c> headers over HTTP. A request for another loopback address, such as
+    /// <c>[::ffff:7f00:1]</c>, can arrive without them, and would look like one from curl.
+    /// </summary>
+    private static readonly string[] Hosts = ["localhost", "127.0.0.1", "[::1]"];
+
     /// <summary>Returns the reason to reject a request, or null if the local user sent it.</summary>
     /// <param name="context">The request.</param>
     /// <param name="allowsLinks">Whether other sites, such as the Aspire dashboard, can link to the route.</param>
@@ -16,18 +22,17 @@ internal static class LocalRequests
         var request = context.Request;
 
         // Check the host name too, because a website can point its own name at this machine (DNS rebinding).
-        if (context.Connection.RemoteIpAddress is not { } caller || !IPAddress.IsLoopback(caller) || !IsLoopback(request.Host.Host))
+        if (context.Connection.RemoteIpAddress is not { } caller || !IPAddress.IsLoopback(caller)
+            || !Hosts.Contains(request.Host.Host, StringComparer.OrdinalIgnoreCase))
         {
-            return "Without a key, the API serves only requests from this machine to localhost. For other callers, set Access:Key.";
+            return "Without a key, the API serves only requests from this machine to localhost, 127.0.0.1 or [::1]. "
+                + "For other callers, set Access:Key.";
         }
 
         return !IsFromOtherSite(request) || (allowsLinks && request.Headers["Sec-Fetch-Dest"] == "document")
             ? null
             : "Other websites can't call the API. Enter the URL in the address bar, or use /docs or curl.";
     }
-
-    private static bool IsLoopback(string host) => host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
     private static bool IsFromOtherSite(HttpRequest request) => request.Headers["Sec-Fetch-Site"].ToString() switch
     {

@@ -68,6 +68,8 @@ public sealed class AccessTests(AccessTests.Apis apis) : IClassFixture<AccessTes
     [InlineData(403, Route, "Host: localhost:5180", "Referer: http://localhost:51800/")]
     [InlineData(403, Route, "Host: localhost.example", "Sec-Fetch-Site: same-origin")]
     [InlineData(403, Route, "Host: 0.0.0.0")]
+    [InlineData(403, Route, "Host: [::ffff:7f00:1]:5180")]
+    [InlineData(403, Route, "Host: 127.0.0.2")]
     [InlineData(403, "/health", "Host: rebound.example")]
     [InlineData(200, "/", "Sec-Fetch-Site: same-site", "Sec-Fetch-Dest: document")]
     [InlineData(403, "/docs/near-cache", "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: iframe")]
