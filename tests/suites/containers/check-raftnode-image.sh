@@ -48,10 +48,10 @@ has_saved() { docker logs "$container" 2>&1 | grep --quiet 'DB saved on disk'; }
 
 [ $# -gt 0 ] || tests/suites/containers/build-project-images.sh RaftNode
 
-run
+run --protected-mode no
 check "it doesn't start without a password" asks_for_password
 docker rm --force "$container" >/dev/null
-run --protected-mode no
+run --require-credentials no
 check 'it replies to PING' ask PONG PING
 check 'it runs as a non-root user' is_nobody_special
 check 'it is healthy' is_healthy

@@ -24,11 +24,11 @@ internal static class RequiredCredentials
     /// <exception cref="ConfigurationException">Other machines could reach a client port, and there is no password.</exception>
     public static void CheckPassword(ServerSettings server, bool hasPassword)
     {
-        if (AppliesTo(server) && server.IsProtected && !hasPassword && (server.Port != 0 || server.Tls.Port != 0))
+        if (AppliesTo(server) && !hasPassword && (server.Port != 0 || server.Tls.Port != 0))
         {
             throw new ConfigurationException(
                 "The default user has no password, so anyone who can reach the server could read and change its data. Pass --requirepass. "
-                + "To run without one on a trusted network, pass --protected-mode no.");
+                + "To run without one on a trusted network, pass --require-credentials no.");
         }
     }
 

@@ -10,6 +10,7 @@ public sealed class RequiredCredentialsTests
 
     [Theory]
     [InlineData(Public, "Pass --requirepass")]
+    [InlineData($"{Public} --protected-mode no", "Pass --requirepass")]
     [InlineData($"{Public} --raft.enabled yes --raft.secret secret", "Pass --requirepass")]
     [InlineData($"{Public} --raft.enabled yes --requirepass secret", "raft.secret isn't set")]
     [InlineData($"{Public} --raft.enabled yes --protected-mode no", "raft.secret isn't set")]
@@ -25,7 +26,7 @@ public sealed class RequiredCredentialsTests
     [InlineData($"{Public} --user default on >secret ~* +@all")]
     [InlineData($"{Public} --requirepass secret --raft.enabled yes --raft.secret secret")]
     [InlineData($"{Public} --requirepass secret --raft.enabled yes --require-credentials no")]
-    [InlineData($"{Public} --protected-mode no")]
+    [InlineData($"{Public} --require-credentials no")]
     [InlineData("--bind 127.0.0.1 --raft.enabled yes")]
     public async Task The_image_starts_with_credentials_on_loopback_or_on_request(string options)
     {
