@@ -1,4 +1,5 @@
 using Aspire.Hosting.Pipelines;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Compose;
@@ -113,19 +114,30 @@ internal static class PublishingSteps
         var application = await PublishedApplication.ReadAsync(context.Model, context.Services, log, context.CancellationToken)
             .ConfigureAwait(false);
         var names = new EnvironmentNames(context.Services);
-        if (target.Kind == PublishingTargets.Compose)
+        var configuration = context.Services.GetRequiredService<IConfiguration>();
+        var output = context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory();
+        var folder = Path.Combine(output, names.AddSuffix(name));
+        application = target.Kind == PublishingTargets.Compose
+            ? application with { Name = names.Application }
+            : application with { Namespace = KubernetesNamespace.Choose(configuration, folder) };
+
+        // Unlike 'aspire deploy', kubectl can't check who owns the objects that it replaces.
+        if (target.Kind == PublishingTargets.Kubernetes && !names.IsProduction
+            && (application.Namespace is null || application.Namespace == KubernetesNamespace.Read(Path.Combine(output, name))))
         {
-            application = application with { Name = names.Application };
-        }
-        else if (!names.IsProduction)
-        {
-            // Unlike 'aspire deploy', kubectl can't check who owns the objects that it replaces.
-            application = application with { Namespace = names.Application };
-            log.Info(names.Environment, $"Create this environment's namespace with 'kubectl create namespace {names.Application}'.");
+            var error = "No Kubernetes files were written, because they could replace production's objects. "
+                + $"Set {KubernetesNamespace.Key} to this environment's own namespace. If it's already deployed, use its current one.";
+
+            // Fail only if the user evidently wants these files, because 'aspire publish' writes them for users of Compose too.
+            if (Directory.Exists(folder) || configuration[StepSetting] == GetStepName(name))
+            {
+                throw new DistributedApplicationException($"{names.Environment}: {error}");
+            }
+
+            log.Warn(names.Environment, error);
+            return;
         }
 
-        var output = context.Services.GetRequiredService<IPipelineOutputService>();
-        var folder = Path.Combine(output.GetOutputDirectory(), names.AddSuffix(name));
         OutputDirectory.Write(folder, target.Write(application, log), log);
         HostingLog.Published(context.Logger, folder);
     }

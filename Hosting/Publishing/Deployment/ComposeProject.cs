@@ -12,6 +12,9 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <param name="folder">The directory that contains the project's files.</param>
 internal sealed class ComposeProject(DeploymentTools tools, string[] compose, string name, string folder)
 {
+    /// <summary>The Go template that prints the names of a container's environment variables, without their values.</summary>
+    private const string VariablesFormat = "{{range .Config.Env}}{{println (index (split . \"=\") 0)}}{{end}}";
+
     public string Name => name;
 
     private string Engine => tools.Engine.Command;
@@ -40,6 +43,10 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
         return [.. lines.Select(line => line.Split(' ')).Select(fields => new ComposeContainer(
             fields[0], fields[1], fields[2], fields[3], fields[4] != "0", int.Parse(fields[5], CultureInfo.InvariantCulture)))];
     }
+
+    /// <summary>Returns the names of a container's environment variables.</summary>
+    public Task<string[]> ListVariablesAsync(ComposeContainer container) =>
+        tools.RunAsync([Engine, "inspect", "--format", VariablesFormat, container.Id]);
 
     /// <summary>Runs a command in the container of a service.</summary>
     public Task<CommandResult> ExecuteAsync(string service, IReadOnlyList<string> command) =>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Compose;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Variables;
@@ -59,12 +60,25 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     /// <summary>Returns the project's record, which covers all of its services and volumes.</summary>
     public override async Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects) =>
-        [await new ComposeOwnership(Context, project.Name, Folder).ReadAsync().ConfigureAwait(false)];
+        [await new ComposeOwnership(Context, project.Name).ReadAsync(Folder).ConfigureAwait(false)];
 
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {
         var containers = await project.ListAsync().ConfigureAwait(false);
         return application.Topologies.Where(topology => containers.Any(container => GetNodes(topology).Contains(container.Service)));
+    }
+
+    /// <summary>Checks the names of the variables. A parameter in an argument has no name, so the app is assumed to have it.</summary>
+    public override async Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter)
+    {
+        if ((await project.ListAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Service == app.HostName) is not { } container)
+        {
+            return false;
+        }
+
+        var variables = await project.ListVariablesAsync(container).ConfigureAwait(false);
+        return app.Environment.Where(variable => variables.Contains(variable.Key)).Select(variable => variable.Value).Concat(app.Arguments)
+            .Any(value => value.Parameters.Contains(parameter));
     }
 
     public override async Task DeployAsync(PublishedApplication application)

@@ -25,10 +25,10 @@ internal static class Deployer
                 throw new DistributedApplicationException("There is nothing to deploy: the application publishes no nodes and no apps.");
             }
 
-            await CheckOwnerAsync(context, target, target.GetObjects(application)).ConfigureAwait(false);
+            CheckOwner(context, await target.ReadOwnersAsync(target.GetObjects(application)).ConfigureAwait(false));
             var values = new DeploymentValues(context, target, application, target.Write(application, log));
             values.LoadIntoConfiguration();
-            values.RequireKnownSecrets(await target.FindDeployedAsync(application).ConfigureAwait(false));
+            await values.RequireKnownSecretsAsync().ConfigureAwait(false);
             var images = new DeploymentImages(context, target);
             await images.CheckAsync(application).ConfigureAwait(false);
             await images.ChoosePlatformAsync().ConfigureAwait(false);
@@ -45,8 +45,9 @@ internal static class Deployer
         var application = await ReadAsync(context, log).ConfigureAwait(false);
         var files = target.Write(application, log);
 
-        // Check again, because building the images takes time.
-        var records = await CheckOwnerAsync(context, target, target.GetObjects(application)).ConfigureAwait(false);
+        // Check again, because building the images takes time. Record the owner first, because the new files aren't evidence of it.
+        var records = await target.ReadOwnersAsync(target.GetObjects(application)).ConfigureAwait(false);
+        await ClaimAsync(context, records).ConfigureAwait(false);
         await context.ReportAsync($"Writing {target.Folder}", async () =>
         {
             // Write the files twice. The first pass creates the empty variables, and the second reports any problems that remain.
@@ -54,11 +55,6 @@ internal static class Deployer
             await new DeploymentValues(context, target, application, files).FillAsync(log).ConfigureAwait(false);
             OutputDirectory.Write(target.Folder, files, log);
         }).ConfigureAwait(false);
-
-        foreach (var record in records.Where(record => record.Owner is null))
-        {
-            await context.Tools.RunAsync(record.CreateCommand).ConfigureAwait(false);
-        }
 
         await target.DeployAsync(application).ConfigureAwait(false);
         context.Summarize("Target", target.Description);
@@ -85,7 +81,7 @@ internal static class Deployer
             throw new DistributedApplicationException($"Nothing was destroyed: the application isn't deployed to {target.Description}.");
         }
 
-        await CheckOwnerAsync(context, target, names).ConfigureAwait(false);
+        CheckOwner(context, await target.ReadOwnersAsync(names).ConfigureAwait(false));
         if (!await context.ConfirmAsync($"Remove the application from {target.Description}? Its volumes are kept.").ConfigureAwait(false))
         {
             throw new DistributedApplicationException("Nothing was destroyed: confirm the prompt, or pass --yes.");
@@ -97,13 +93,23 @@ internal static class Deployer
         context.Summarize("Kept", $"all volumes, and the passwords in {target.Folder}");
     }
 
-    /// <summary>Returns the owner records of the objects, or throws if one belongs to another environment or AppHost.</summary>
-    private static async Task<IReadOnlyList<OwnerRecord>> CheckOwnerAsync(
-        DeploymentContext context, DeploymentTarget target, IEnumerable<string> objects)
+    /// <summary>Records this deployment as the owner, or throws if a subject belongs to another environment or AppHost.</summary>
+    public static async Task ClaimAsync(DeploymentContext context, IReadOnlyList<OwnerRecord> records)
     {
-        var records = await target.ReadOwnersAsync(objects).ConfigureAwait(false);
+        CheckOwner(context, records);
+        foreach (var record in records.Where(record => record.Owner is null))
+        {
+            await context.Tools.RunAsync(record.CreateCommand).ConfigureAwait(false);
+        }
+    }
+
+    private static void CheckOwner(DeploymentContext context, IReadOnlyList<OwnerRecord> records)
+    {
         var conflicts = records.Select(record => context.Owner.FindConflict(record, context.Settings.Adopts)).OfType<string>().ToArray();
-        return conflicts.Length == 0 ? records : throw new DistributedApplicationException(string.Join('\n', conflicts));
+        if (conflicts.Length > 0)
+        {
+            throw new DistributedApplicationException(string.Join('\n', conflicts));
+        }
     }
 
     private static PublicationLog SilentLog(DeploymentTarget target) => new(NullLogger.Instance, target.Kind);

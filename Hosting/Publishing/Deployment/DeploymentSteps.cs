@@ -21,6 +21,7 @@ internal static partial class DeploymentSteps
     public static void Add(IDistributedApplicationBuilder builder, RedisTopologyResource topology)
     {
         PublishingSteps.AddApplicationSteps(topology, () => CreateSteps(builder));
+        AspireComposeSteps.Add(builder, topology);
         if (!builder.Resources.OfType<RedisTopologyResource>().Any())
         {
             builder.Pipeline.AddPipelineConfiguration(context => Connect(builder, context));

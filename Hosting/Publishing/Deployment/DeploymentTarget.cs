@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
@@ -55,6 +56,9 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
 
     /// <summary>Returns the topologies that are already deployed to the target. Throws if the target is unreachable.</summary>
     public abstract Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application);
+
+    /// <summary>Returns whether an app is deployed, and already has a value for one of its parameters.</summary>
+    public abstract Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter);
 
     /// <summary>
     /// Starts or updates the application from the files in <see cref="Folder"/>. Throws if any part of the application doesn't become

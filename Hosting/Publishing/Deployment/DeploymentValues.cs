@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
-using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Publishing.Variables;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
@@ -18,12 +17,6 @@ internal sealed class DeploymentValues(
     DeploymentContext context, DeploymentTarget target, PublishedApplication application, IReadOnlyDictionary<string, string> files)
 {
     /// <summary>
-    /// The file that stores a hash of each line that a deployment filled in. The hashes distinguish those lines from lines that the user
-    /// entered.
-    /// </summary>
-    private const string FilledFile = ".filled";
-
-    /// <summary>
     /// Loads values from the .env files into the configuration for parameters that aren't configured. This prevents Aspire from prompting
     /// for them or generating new values.
     /// </summary>
@@ -39,19 +32,30 @@ internal sealed class DeploymentValues(
     }
 
     /// <summary>
-    /// Throws if a topology is already deployed but its generated password or peer secret isn't available locally. Continuing would replace
-    /// the deployed secret with a new one.
+    /// Throws if a deployed topology or app has a generated secret that isn't available locally. Continuing would replace the deployed
+    /// secret with a new one.
     /// </summary>
-    public void RequireKnownSecrets(IEnumerable<TopologyDeployment> deployed)
+    public async Task RequireKnownSecretsAsync()
     {
-        foreach (var topology in deployed.Select(one => one.Topology))
+        foreach (var topology in (await target.FindDeployedAsync(application).ConfigureAwait(false)).Select(one => one.Topology))
         {
             ParameterResource?[] secrets = [topology.PasswordParameter, topology.PeerSecret];
-            if (Array.Find(secrets, one => one is { Default: GenerateParameterDefault } && !IsConfigured(one)) is { } secret)
+            if (Array.Find(secrets, IsUnknown) is { } secret)
             {
-                throw new DistributedApplicationException(
-                    $"{topology.Name} is already deployed to {target.Description}, but the value of {secret.Name} isn't available locally. "
-                    + $"Restore {GetPath(secret)}, or set {GetKey(secret)} to the deployed value.");
+                throw CreateUnknownSecretError(topology.Name, secret);
+            }
+        }
+
+        // An app that moves to a new topology keeps its variable, but needs that topology's new secrets.
+        var ofTopologies = application.Topologies.SelectMany(topology => topology.Secrets.Values).ToArray();
+        foreach (var app in application.Services)
+        {
+            foreach (var secret in app.Parameters.Except(ofTopologies).Where(IsUnknown))
+            {
+                if (await target.HasParameterAsync(app, secret).ConfigureAwait(false))
+                {
+                    throw CreateUnknownSecretError(app.Name, secret);
+                }
             }
         }
     }
@@ -62,8 +66,8 @@ internal sealed class DeploymentValues(
     /// </exception>
     public async Task FillAsync(PublicationLog log)
     {
-        var record = Path.Combine(target.Folder, FilledFile);
-        var filled = File.Exists(record) ? await File.ReadAllLinesAsync(record, context.CancellationToken).ConfigureAwait(false) : [];
+        var record = new FilledRecord(target.Folder);
+        var filled = record.Read();
         var hashes = new List<string>();
         var missing = new List<string>();
         foreach (var parameter in application.Parameters)
@@ -98,7 +102,7 @@ internal sealed class DeploymentValues(
             }
         }
 
-        PrivateFiles.Write(record, string.Join('\n', hashes));
+        record.Write(hashes);
         if (missing.Count > 0)
         {
             throw new DistributedApplicationException(string.Join('\n', missing));
@@ -128,6 +132,12 @@ internal sealed class DeploymentValues(
 
         OutputDirectory.ReplaceEnvFile(path, text);
     }
+
+    private bool IsUnknown(ParameterResource? secret) => secret is { Default: GenerateParameterDefault } && !IsConfigured(secret);
+
+    private DistributedApplicationException CreateUnknownSecretError(string resource, ParameterResource secret) => new(
+        $"{resource} is already deployed to {target.Description}, but the value of {secret.Name} isn't available locally. "
+        + $"Restore {GetPath(secret)}, or set {GetKey(secret)} to the deployed value.");
 
     private bool IsConfigured(ParameterResource parameter) => !string.IsNullOrEmpty(context.Configuration[GetKey(parameter)])
         || SecretParameter.FindValue(context.Configuration, parameter.Name) is not null;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
 
@@ -7,13 +8,14 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <summary>Deploys an application to a Kubernetes context by using kubectl. StatefulSets replace their nodes one at a time.</summary>
 /// <param name="context">The deployment context.</param>
 /// <param name="cluster">The name of the Kubernetes context, which is passed explicitly to every command.</param>
-internal sealed partial class KubernetesTarget(DeploymentContext context, string cluster) : DeploymentTarget(context, Name)
+/// <param name="space">The namespace, or null to use the context's.</param>
+internal sealed partial class KubernetesTarget(DeploymentContext context, string cluster, string? space) : DeploymentTarget(context, Name)
 {
     public const string Name = "kubernetes";
 
     public override PublishingTargets Kind => PublishingTargets.Kubernetes;
 
-    public override string Description => $"Kubernetes context '{cluster}'";
+    public override string Description => $"{(space is null ? string.Empty : $"namespace '{space}' of ")}Kubernetes context '{cluster}'";
 
     /// <summary>
     /// Returns the configured Kubernetes context, falling back to kubectl's current context, or null if there is neither. The result is
@@ -31,25 +33,38 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
     }
 
     /// <summary>Creates the target for the configured or current Kubernetes context.</summary>
-    /// <exception cref="DistributedApplicationException">No context is available.</exception>
+    /// <exception cref="DistributedApplicationException">No context is available, or the namespace is wrong.</exception>
     public static async Task<DeploymentTarget> CreateAsync(DeploymentContext context) => new KubernetesTarget(
         context,
         await FindContextAsync(context).ConfigureAwait(false) ?? throw new DistributedApplicationException(
             "kubectl isn't installed or has no current context. "
-            + $"Select one with 'kubectl config use-context NAME', or set {DeploymentSettings.ContextKey}."));
+            + $"Select one with 'kubectl config use-context NAME', or set {DeploymentSettings.ContextKey}."),
+        KubernetesNamespace.Choose(context.Configuration, context.GetDirectory(Name)));
+
+    /// <summary>Returns a kubectl command for the target's context and namespace.</summary>
+    public string[] Kubectl(params string[] arguments) =>
+        ["kubectl", $"--context={cluster}", .. space is null ? [] : (string[])[$"--namespace={space}"], .. arguments];
 
     public override IReadOnlyDictionary<string, string> Write(PublishedApplication application, PublicationLog log) =>
-        KubernetesWriter.Write(application, log);
+        KubernetesWriter.Write(application with { Namespace = space }, log);
 
     public override IEnumerable<string> GetObjects(PublishedApplication application) => KubernetesOwnership.GetObjects(application);
 
     public override Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects) =>
-        new KubernetesOwnership(Context, cluster).ReadAsync(objects);
+        new KubernetesOwnership(Context, this).ReadAsync(objects);
 
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {
         var sets = await Context.Tools.RunAsync(Kubectl("get", "statefulsets", "--output=name")).ConfigureAwait(false);
         return application.Topologies.Where(topology => sets.Contains($"statefulset.apps/{topology.Groups[0].Name}"));
+    }
+
+    public override async Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter)
+    {
+        var workload = $"{(app.IsJob ? "job" : "deployment")}/{app.HostName}";
+        var keys = await Context.Tools.RunAsync(Kubectl("get", workload, "--ignore-not-found", "--output=jsonpath={..secretKeyRef.key}"))
+            .ConfigureAwait(false);
+        return keys.SelectMany(line => line.Split(' ')).Contains(PublishedApplication.GetVariableName(parameter.Name));
     }
 
     public override async Task DeployAsync(PublishedApplication application)
@@ -107,8 +122,6 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
                 Kubectl("apply", "--kustomize", Folder, "--prune", "--prune-allowlist=core/v1/ConfigMap", selector)).ConfigureAwait(false);
         }
     }
-
-    private string[] Kubectl(params string[] arguments) => ["kubectl", $"--context={cluster}", .. arguments];
 
     private async Task WaitAsync(TopologyDeployment topology)
     {

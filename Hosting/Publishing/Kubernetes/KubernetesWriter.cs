@@ -11,6 +11,8 @@ internal static class KubernetesWriter
     /// <summary>The label that identifies all versions of a group's ConfigMap, so that old versions can be pruned.</summary>
     public const string ScriptsLabel = "redis-topologies/scripts";
 
+    public const string KustomizationFile = "kustomization.yaml";
+
     private const string Header =
         "# These files are overwritten on every publish. Put your changes in an overlay that includes this kustomization.\n";
 
@@ -52,7 +54,7 @@ internal static class KubernetesWriter
             files.Add($"{service.HostName}.yaml", KubernetesManifest.Write(objects));
         }
 
-        files.Add("kustomization.yaml", Header + Yaml.Write(Yaml.Map(
+        files.Add(KustomizationFile, Header + Yaml.Write(Yaml.Map(
             ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
             ("kind", "Kustomization"),
             ("namespace", application.Namespace),

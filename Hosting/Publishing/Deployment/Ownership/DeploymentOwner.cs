@@ -37,6 +37,12 @@ internal sealed record DeploymentOwner(string Environment, string Id)
 /// <param name="Doubt">The reason to suspect that a subject without an owner is another deployment, or null if there is none.</param>
 internal sealed record OwnerRecord(string Subject, string? Owner, string? Doubt)
 {
+    /// <summary>The doubt about a subject that nothing links to this AppHost.</summary>
+    public const string NoEvidence = "has no recorded owner, so it might belong to another application or environment";
+
+    /// <summary>The doubt about a subject that looks the same in every environment, when the environment isn't production.</summary>
+    public const string NotProduction = "has no recorded owner, so it might be production's";
+
     /// <summary>Gets a sentence that explains how to deploy next to the subject.</summary>
     public required string Alternative { get; init; }
 

@@ -7,7 +7,7 @@ namespace RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 /// Each name has a ConfigMap that holds its owner. Unlike a label, the ConfigMap is created atomically, before the workload, and it
 /// outlives the workload as the volumes do.
 /// </remarks>
-internal sealed class KubernetesOwnership(DeploymentContext context, string cluster)
+internal sealed class KubernetesOwnership(DeploymentContext context, KubernetesTarget target)
 {
     private const string ClaimKind = "persistentvolumeclaim";
     private const string DataClaimPrefix = $"{NodeObjects.DataVolume}-";
@@ -40,17 +40,21 @@ internal sealed class KubernetesOwnership(DeploymentContext context, string clus
             .ToDictionary(fields => fields[0], fields => fields[^1], StringComparer.Ordinal);
 
         // Objects without an owner look the same in every environment, so only production takes them without a declaration.
-        var doubtful = context.Names.IsProduction || owners.Count == subjects.Count ? [] : await FindExistingAsync().ConfigureAwait(false);
+        var doubt = !new FilledRecord(target.Folder).HasUnownedDeployment ? OwnerRecord.NoEvidence
+            : context.Names.IsProduction ? null
+            : OwnerRecord.NotProduction;
+        var doubtful = doubt is null || owners.Count == subjects.Count ? [] : await FindExistingAsync().ConfigureAwait(false);
         return
         [
             .. subjects.Select(subject => new OwnerRecord(
-                $"{subject.Value} in Kubernetes context '{cluster}'",
+                $"{subject.Value} in {target.Description}",
                 owners.GetValueOrDefault(subject.Key),
-                doubtful.Contains(subject.Key, StringComparer.Ordinal) ? "has no recorded owner, so it might be production's" : null)
+                doubtful.Contains(subject.Key, StringComparer.Ordinal) ? doubt : null)
             {
-                Alternative = $"To deploy next to it, set {DeploymentSettings.ContextKey} to a context that has another namespace.",
-                CreateCommand = Kubectl("create", "configmap", subject.Key, $"--from-literal={DeploymentOwner.Key}={context.Owner}"),
-                DeleteCommand = string.Join(' ', Kubectl("delete", "configmap", subject.Key)),
+                Alternative = $"To deploy next to it, set {KubernetesNamespace.Key} to another namespace, and use another --output-path.",
+                CreateCommand = target.Kubectl(
+                    "create", "configmap", subject.Key, $"--from-literal={DeploymentOwner.Key}={context.Owner}"),
+                DeleteCommand = string.Join(' ', target.Kubectl("delete", "configmap", subject.Key)),
             }),
         ];
     }
@@ -78,7 +82,5 @@ internal sealed class KubernetesOwnership(DeploymentContext context, string clus
     }
 
     private Task<string[]> GetAsync(params string[] arguments) =>
-        context.Tools.RunAsync(Kubectl(["get", .. arguments, "--ignore-not-found"]));
-
-    private string[] Kubectl(params string[] arguments) => ["kubectl", $"--context={cluster}", .. arguments];
+        context.Tools.RunAsync(target.Kubectl(["get", .. arguments, "--ignore-not-found"]));
 }

@@ -91,7 +91,7 @@ public sealed class ComposeDeploymentTests : DeploymentTest
         Application += builder => builder.AddRedisRaft("group");
         Tools.Containers["cache-3"] = "running healthy 0 0";
 
-        Assert.Empty(await DeployAsync(Compose, "--Parameters:cache-password=TopSecret"));
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:cache-password=TopSecret", "--Deployment:Adopt=true"));
 
         Assert.All(Tools.Commands, command => Assert.StartsWith("podman ", command, StringComparison.Ordinal));
         Assert.Contains("podman rm id-cache-3", Tools.Commands);

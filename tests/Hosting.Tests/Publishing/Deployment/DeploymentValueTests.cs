@@ -32,6 +32,27 @@ public sealed class DeploymentValueTests : DeploymentTest
         Assert.Empty(Tools.Started);
     }
 
+    [Theory]
+    [InlineData(Compose, ".Config.Env", "PATH", "PATH\nAccess__Key")]
+    [InlineData(Kubernetes, "deployment/api --ignore-not-found", "CACHE_PASSWORD", "CACHE_PASSWORD API_SECRET")]
+    public async Task An_apps_secret_is_generated_only_if_the_deployed_app_lacks_it(string target, string query, string old, string current)
+    {
+        string[] settings = [target, "--Parameters:cache-password=Shared"];
+        Assert.Empty(await DeployAsync(settings));
+        Application += builder => builder.AddContainer("api", "api")
+            .WithEnvironment("Access__Key", builder.AddParameter("api-secret", new GenerateParameterDefault(), secret: true));
+        Tools.Containers["api"] = "running none 0 0";
+        Tools.Replies[query] = FakeTools.Success(old);
+        Assert.Empty(await DeployAsync(settings));
+
+        Tools.Replies[query] = FakeTools.Success(current);
+        Run.DeleteState();
+        Directory.Delete(Run.GetPath(""), recursive: true);
+
+        AssertContains("the value of api-secret isn't available locally", await DeployAsync(settings));
+        Assert.Empty(await DeployAsync([.. settings, "--Parameters:api-secret=Deployed"]));
+    }
+
     [Fact]
     public async Task User_edits_are_preserved_and_generated_lines_follow_the_configuration()
     {

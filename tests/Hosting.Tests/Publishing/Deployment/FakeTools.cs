@@ -69,14 +69,14 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
 
     private CommandResult Simulate(string line)
     {
-        switch (line.Split(' '))
+        switch (line.Split(' ').Where(word => !word.StartsWith("--namespace=", StringComparison.Ordinal)).ToArray())
         {
             case ["docker" or "podman", "ps", ..]:
                 return Success(string.Join('\n', Containers.Keys));
             case [_, "volume", "create", "--label", var label, var volume]:
                 Owners.Add(volume, label.Split('=')[^1]);
                 break;
-            case [_, "volume", "ls", ..]:
+            case [_, "volume", "ls", .., "label=redis-topologies.owner-v1"]:
                 return Success(string.Join('\n', Owners.Keys));
             case [_, "volume", "inspect", .., var volume]:
                 return Success(Owners[volume]);

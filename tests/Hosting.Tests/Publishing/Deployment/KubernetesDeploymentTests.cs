@@ -61,7 +61,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
 
     [Theory]
     [InlineData("current-context", "has no current context")]
-    [InlineData("get statefulsets", "get statefulsets --output=name' failed")]
+    [InlineData("get statefulsets --", "get statefulsets --output=name' failed")]
     [InlineData("apply", "the cause is ***")]
     [InlineData("resized", "cache didn't reach its new size")]
     [InlineData("statefulset/cache", "cache didn't become healthy in Kubernetes context 'current'")]
@@ -105,7 +105,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
     [Fact]
     public async Task A_deployed_topology_never_gets_a_generated_password()
     {
-        Tools.Replies["get statefulsets"] = FakeTools.Success("statefulset.apps/cache");
+        Tools.Replies["get statefulsets --"] = FakeTools.Success("statefulset.apps/cache");
 
         AssertContains("cache is already deployed", await DeployAsync(Kubernetes));
     }
@@ -122,5 +122,6 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
             "kubectl --context=current delete --ignore-not-found --cascade=foreground statefulset.apps/cache", Tools.Commands.Last());
     }
 
-    private static bool IsAboutOwners(string command) => command.Contains(".owner ", StringComparison.Ordinal);
+    private static bool IsAboutOwners(string command) =>
+        command.Contains(".owner ", StringComparison.Ordinal) || command.Contains("get statefulsets,", StringComparison.Ordinal);
 }

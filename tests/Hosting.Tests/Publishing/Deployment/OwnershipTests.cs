@@ -1,9 +1,16 @@
+using Aspire.Hosting.Docker;
+using Aspire.Hosting.Pipelines;
+
+#pragma warning disable ASPIREPIPELINES001
+
 namespace Hosting.Tests.Publishing.Deployment;
 
 /// <summary>Tests that a deployment leaves the objects and volumes of other environments and AppHosts alone.</summary>
 public sealed class OwnershipTests : DeploymentTest
 {
     private const string Staging = "--environment=Staging";
+    private const string Adopt = "--Deployment:Adopt=true";
+    private const string Namespace = "--Deployment:KubernetesNamespace=";
 
     /// <summary>Configures the password, so that an unknown password isn't what stops a deployment.</summary>
     private const string Password = "--Parameters:cache-password=Shared";
@@ -33,19 +40,58 @@ public sealed class OwnershipTests : DeploymentTest
     }
 
     [Theory]
-    [InlineData("statefulset.apps/cache")]
-    [InlineData("persistentvolumeclaim/data-cache-2")]
-    [InlineData("deployment.apps/app")]
-    public async Task Objects_without_an_owner_are_adopted_by_production_or_on_request(string existing)
+    [InlineData("kubernetes", "get statefulsets,", "statefulset.apps/cache")]
+    [InlineData("kubernetes", "get statefulsets,", "persistentvolumeclaim/data-cache-2")]
+    [InlineData("kubernetes", "get statefulsets,", "deployment.apps/app")]
+    [InlineData("compose", "volume ls --quiet --filter label=com.docker.compose.project=testhost", "testhost_cache-1")]
+    public async Task Objects_without_an_owner_are_adopted_on_evidence_or_on_request(string name, string query, string existing)
     {
-        Tools.Replies["get statefulsets,"] = FakeTools.Success(existing);
+        var target = $"--Deployment:Target={name}";
+        Tools.Replies[query] = FakeTools.Success(existing);
+
+        AssertContains("might belong to another application", await DeployAsync(target, Password));
+        Assert.Empty(Tools.Owners);
+        Assert.Empty(await DeployAsync(target, Password, Adopt));
+
+        // The files of a deployment that recorded its owner say nothing about the objects on another cluster or engine.
+        Tools.Owners.Clear();
+        AssertContains("might belong to another application", await DeployAsync(target, Password));
+
+        await WriteUnownedRecordAsync(name);
+        Assert.Empty(await DeployAsync(target, Password));
+        Assert.NotEmpty(Tools.Owners);
+    }
+
+    [Fact]
+    public async Task On_Kubernetes_staging_adopts_objects_only_on_request()
+    {
+        Tools.Replies["get statefulsets,"] = FakeTools.Success("statefulset.apps/cache");
+        await WriteUnownedRecordAsync("kubernetes-staging");
 
         AssertContains("might be production's", await DeployAsync(Kubernetes, Staging));
-        Assert.Empty(Tools.Owners);
-        Assert.Empty(await DeployAsync(Kubernetes, Staging, "--Deployment:Adopt=true"));
-        Tools.Owners.Clear();
-        Assert.Empty(await DeployAsync(Kubernetes));
+        Assert.Empty(await DeployAsync(Kubernetes, Staging, Adopt));
         Assert.Equal(["cache.owner", "app.owner"], Tools.Owners.Keys);
+    }
+
+    [Fact]
+    public async Task In_Aspires_Compose_environment_staging_does_not_start_in_the_production_project()
+    {
+        var starts = 0;
+        Application = builder => builder.AddResource(new DockerComposeEnvironmentResource())
+            .WithAnnotation(new PipelineStepAnnotation(_ => new PipelineStep
+            {
+                Name = "docker-compose-up-compose",
+                Action = _ => Task.FromResult(++starts),
+                RequiredBySteps = [WellKnownPipelineSteps.Deploy],
+            }))
+            .ApplicationBuilder.AddRedis("cache").WithRaft();
+        Tools.Replies["label=com.docker.compose.project=aspire-compose-"] = FakeTools.Success("cache-1-data");
+
+        AssertContains("might be production's", await DeployAsync(Staging));
+        Assert.Empty(await DeployAsync());
+        AssertContains("belongs to the environment 'production'", await DeployAsync(Staging, Adopt));
+        Assert.Equal(1, starts);
+        Assert.Matches("^aspire-compose-[0-9a-f]{8}.owner$", Assert.Single(Tools.Owners).Key);
     }
 
     [Fact]
@@ -72,12 +118,45 @@ public sealed class OwnershipTests : DeploymentTest
     {
         Assert.Empty(await RunAsync("publish"));
         Assert.Empty(await RunAsync("publish", Staging));
+        AssertContains("Set Deployment:KubernetesNamespace", Run.Log);
+        Assert.False(Directory.Exists(Run.GetPath("kubernetes-staging")));
+        Assert.Empty(await RunAsync("publish", Staging, $"{Namespace}test"));
 
         AssertContains("PROJECT_NAME=testhost\n", await File.ReadAllTextAsync(Run.GetPath("compose/.env")));
         AssertContains("PROJECT_NAME=testhost-staging\n", await File.ReadAllTextAsync(Run.GetPath("compose-staging/.env")));
         Assert.DoesNotMatch("namespace", await File.ReadAllTextAsync(Run.GetPath("kubernetes/kustomization.yaml")));
-        AssertContains(
-            "namespace: testhost-staging\n", await File.ReadAllTextAsync(Run.GetPath("kubernetes-staging/kustomization.yaml")));
+        AssertContains("namespace: test\n", await File.ReadAllTextAsync(Run.GetPath("kubernetes-staging/kustomization.yaml")));
+    }
+
+    [Fact]
+    public async Task Publishing_staging_neither_guesses_its_namespace_nor_uses_that_of_production()
+    {
+        Assert.Empty(await DeployAsync(Kubernetes, Staging));
+        Assert.Empty(await RunAsync("publish", $"{Namespace}shop"));
+
+        AssertContains("Set Deployment:KubernetesNamespace", await RunAsync("publish", Staging));
+        AssertContains("could replace production's objects", await RunAsync("publish", Staging, $"{Namespace}shop"));
+        AssertContains("isn't a valid namespace", await RunAsync("publish", Staging, $"{Namespace}My Shop"));
+        Assert.DoesNotMatch("namespace", await File.ReadAllTextAsync(Run.GetPath("kubernetes-staging/kustomization.yaml")));
+    }
+
+    [Theory]
+    [InlineData("publish")]
+    [InlineData("deploy")]
+    [InlineData("destroy")]
+    public async Task Every_command_keeps_to_the_namespace_of_the_files(string step)
+    {
+        string[] settings = [Kubernetes, Staging, Adopt, "--yes=true", "--Deployment:KubernetesContext=shared"];
+        Tools.Replies["get --kustomize"] = FakeTools.Success("statefulset.apps/cache");
+        Assert.Empty(await RunAsync("publish", Staging, $"{Namespace}test"));
+
+        AssertContains("are for the namespace 'test'", await RunAsync(step, settings));
+        AssertContains("are for the namespace 'test'", await RunAsync(step, [.. settings, $"{Namespace}other"]));
+        Assert.Empty(Tools.Commands);
+
+        Assert.Empty(await RunAsync(step, [.. settings, $"{Namespace}test"]));
+        Assert.All(Tools.Commands, command => AssertContains("kubectl --context=shared --namespace=test ", command));
+        AssertContains("namespace: test\n", await File.ReadAllTextAsync(Run.GetPath("kubernetes-staging/kustomization.yaml")));
     }
 
     [Fact]
@@ -87,6 +166,10 @@ public sealed class OwnershipTests : DeploymentTest
 
         AssertContains("PROJECT_NAME=testhost\n", await File.ReadAllTextAsync(Run.GetPath("compose/.env")));
     }
+
+    /// <summary>Writes the file that version 0.7 leaves in the directory that it deployed.</summary>
+    private Task WriteUnownedRecordAsync(string folder) =>
+        File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Run.GetPath(folder)).FullName, ".filled"), new string('a', 64));
 
     /// <summary>Copies production's .env files to staging's directory. For Compose, that includes the project name.</summary>
     private void CopyToStaging(string folder)
