@@ -84,7 +84,7 @@ internal sealed class Crawler(Site site, Func<string, bool?> isAllowed, TimeProv
         return visit;
     }
 
-    /// <summary>Discards a visit that received no response, and queues its URL again with a longer timeout.</summary>
+    /// <summary>Discards a visit that failed, and queues its URL again with a longer timeout.</summary>
     public void Repeat(Visit visit)
     {
         Visits.Remove(visit);

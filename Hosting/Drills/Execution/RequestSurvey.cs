@@ -10,7 +10,7 @@ namespace RedisTopologies.Hosting.Drills.Execution;
 /// <summary>Finds out which of the listed requests reach Redis, and looks for others that do. It doesn't change the timeline.</summary>
 internal sealed class RequestSurvey(DrillSession session)
 {
-    /// <summary>The maximum number of visits without a response that are repeated.</summary>
+    /// <summary>The maximum number of failed visits that are repeated.</summary>
     private const int MaxRepeated = 2;
 
     /// <summary>The maximum number of discovered requests that are kept, in total and for one app and set of commands.</summary>
@@ -138,13 +138,14 @@ internal sealed class RequestSurvey(DrillSession session)
         await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
 
         // An API operation that didn't respond might be an event stream that never ends. Retry it only if it used Redis, or if no other URL
-        // used Redis.
-        var unanswered = sightings
-            .Where(one => one.Visit.Status is null && (one.Visit.Route is null || one.Commands.Length > 0 || !HasFound(sightings)))
+        // used Redis. A request that used Redis and then failed may work now that the cache is filled.
+        var failed = sightings
+            .Where(one => one.Visit.Status is null or ['5', ..])
+            .Where(one => one.Visit.Route is null || one.Commands.Length > 0 || !HasFound(sightings))
             .OrderBy(one => one.Commands.Length == 0).Take(MaxRepeated).ToList();
-        if (unanswered.Count > 0)
+        if (failed.Count > 0)
         {
-            unanswered.ForEach(one => Crawlers[one.App].Repeat(one.Visit));
+            failed.ForEach(one => Crawlers[one.App].Repeat(one.Visit));
             await VisitAsync(sightings, cancellationToken).ConfigureAwait(false);
         }
 
