@@ -41,6 +41,9 @@ public sealed class DrillFindingTests
         string[] files = [.. paths[..^1].Select(File.ReadAllText), await timeline.ReadToEndAsync()];
         Assert.Equal((5, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
         Assert.All(files, file => Assert.DoesNotMatch($"secret-value|ann@|{TestApplication.Password}", file));
+
+        // The drill has only started the app again. It would exit if Redis were down before it has connected.
+        await application.AssertRestoredAsync("plain");
         await application.Cache.Nodes[0].KillAsync();
         await application.Cache.RecoverAsync();
         Assert.Equal("secret-value", (await application.Cache.Nodes[0].AskAsync("GET", "customer:ann@example.com")).AsString());
