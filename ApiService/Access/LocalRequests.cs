@@ -14,7 +14,7 @@ internal static class LocalRequests
     /// </summary>
     private static readonly string[] Hosts = ["localhost", "127.0.0.1", "[::1]"];
 
-    /// <summary>Returns the reason to reject a request, or null if the local user sent it.</summary>
+    /// <summary>Returns an error message for a remote or cross-site request, or null if the request is allowed.</summary>
     /// <param name="context">The request.</param>
     /// <param name="allowsLinks">Whether other sites, such as the Aspire dashboard, can link to the route.</param>
     public static string? FindError(HttpContext context, bool allowsLinks)

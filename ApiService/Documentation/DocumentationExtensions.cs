@@ -24,7 +24,7 @@ internal static class DocumentationExtensions
         openApi.AddOperationTransformer((operation, context, _) => KeyRequirement.Apply(operation, context));
     });
 
-    /// <summary>Maps the pages. They need no key, because they contain no data and are where the user enters it.</summary>
+    /// <summary>Maps the documentation pages. They allow anonymous access, so that users can enter the API key there.</summary>
     public static void MapDocumentation(this WebApplication app)
     {
         app.MapOpenApi().AllowAnonymous();

@@ -127,7 +127,7 @@ internal sealed class DrillSlot(RunningTopology topology, string appHostDirector
         var path = Path.GetFullPath(options.AnswerFile ?? $"{topology.Name}.drill.json", appHostDirectory);
         var confirmation = new DrillConfirmation(topology, options, apps, path);
 
-        // A user is asked only once, so the question includes the requests even if the baseline may turn out not to need them.
+        // Include the discovered requests even if the baseline might not need them, so that the user is prompted only once.
         var discovers = options.DiscoversFirst || (prompt is not null && options is { Discover: null, HasTraffic: false });
         try
         {

@@ -16,7 +16,7 @@ internal abstract partial class TopologyConnection
 
     private volatile bool _abortsWaitingCalls;
 
-    /// <summary>Gets the effective read preference. Replicas that can't lag may always stand in for the master.</summary>
+    /// <summary>Gets the effective read preference. If replica reads are never stale, reads can fall back to a replica.</summary>
     private ReadPreference ReadFrom =>
         Options.ReadFrom == ReadPreference.Master && !MayReplicasLag ? ReadPreference.PreferMaster : Options.ReadFrom!.Value;
 

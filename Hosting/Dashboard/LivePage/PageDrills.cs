@@ -20,7 +20,7 @@ internal sealed record DrillView(
     public string? TraceUrl { get; init; }
 }
 
-/// <summary>Holds the user's answer to a drill's question.</summary>
+/// <summary>Represents a request from the live page to start a drill, with the actions that the user allowed.</summary>
 /// <param name="Arguments">The arguments of the drill.</param>
 /// <param name="Allowed">The IDs of the allowed actions, or null if the user hasn't seen the question.</param>
 internal sealed record PageAnswer(DrillArguments? Arguments, string[]? Allowed = null);

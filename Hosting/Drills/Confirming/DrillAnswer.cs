@@ -48,7 +48,7 @@ internal sealed record DrillAnswer
     public bool IsOpen(ProposedAction action) =>
         !AllowsRest && Get(action) is null && (action.Kind != ActionKind.Request || Requests?.ContainsKey(action.Name) != false);
 
-    /// <summary>Returns a copy with the answers to a question.</summary>
+    /// <summary>Returns a copy of this answer in which each action in the question is allowed, denied, or unanswered.</summary>
     /// <param name="question">The question.</param>
     /// <param name="allowed">The indexes of the allowed actions, or null to leave every action unanswered.</param>
     /// <param name="hasRequests">Whether the drill has looked for requests, even if it found none.</param>

@@ -65,7 +65,7 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
         ];
         actions = Array.FindAll(actions, Answer.IsOpen);
 
-        // Listed requests are already confirmed, so cache misses alone aren't a reason to ask about them.
+        // Cache misses are optional for listed requests, so don't prompt if they're the only unanswered action.
         if (Array.Exists(actions, action => discovers || action.Kind != ActionKind.CacheMisses))
         {
             await AskAsync(new(actions, OtherServices.Find(topology, apps)), discovers, prompt, announce, cancellationToken)
@@ -89,7 +89,7 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            // Continue as an unattended drill does.
+            // The prompt timed out, so save the unanswered question to the file.
         }
 
         cancellationToken.ThrowIfCancellationRequested();

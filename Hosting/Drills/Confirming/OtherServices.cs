@@ -51,7 +51,7 @@ internal static class OtherServices
         catch (Exception failure)
             when (failure is IOException or UnauthorizedAccessException or System.Text.Json.JsonException or FormatException)
         {
-            // The app doesn't use this file either.
+            // The file is missing or invalid, so it names no services.
             return [];
         }
     }

@@ -20,7 +20,7 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         if (options is { Discover: null, IsStandalone: false } && facts.HasSites
             && new CoverageAdvice(judge, facts, options, scenarios).NeedsDiscovery)
         {
-            // An unattended drill without traffic asks only now, because a worker's own activity is often enough.
+            // An unattended drill postpones this confirmation until the baseline shows that it needs to discover requests.
             var confirming = options.HasTraffic
                 ? Task.CompletedTask
                 : session.Confirmation.ConfirmAsync(discovers: true, prompt: null, progress.Warn, cancellationToken);

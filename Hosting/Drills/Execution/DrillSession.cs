@@ -2,6 +2,7 @@ using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Drills.Apps;
 using RedisTopologies.Hosting.Drills.Caches;
 using RedisTopologies.Hosting.Drills.Confirming;
+using RedisTopologies.Hosting.Drills.Judging;
 using RedisTopologies.Hosting.Drills.Recording;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Servers;
@@ -21,9 +22,6 @@ internal sealed class DrillSession(
     DrillClock clock,
     DrillProgress progress)
 {
-    /// <summary>The maximum number of key patterns that a warning names.</summary>
-    private const int MaxNamed = 8;
-
     /// <summary>The time that the apps have to start again after the drill.</summary>
     private static readonly TimeSpan RestoreTimeout = TimeSpan.FromSeconds(90);
 
@@ -169,13 +167,11 @@ internal sealed class DrillSession(
 
         if (denied.Count > 0)
         {
-            progress.Warn($"These keys are empty in the copy, so that no job runs twice: {Join(denied.Select(group => group.Pattern))}. "
+            var patterns = CoverageFacts.Join(denied.Select(group => group.Pattern));
+            progress.Warn($"These keys are empty in the copy, so that no job runs twice: {patterns}. "
                 + $"To keep one, allow it under \"queues\" in {confirmation.Path}.");
         }
     }
-
-    private static string Join(IEnumerable<string> patterns) =>
-        string.Join(", ", patterns.Take(MaxNamed)) + (patterns.Skip(MaxNamed).Any() ? ", and more" : null);
 
     private void Start(List<RequestLoop> loops)
     {
@@ -231,7 +227,7 @@ internal sealed class DrillSession(
             .Select(signal => signal.Pattern).OfType<string>().Except([string.Empty]).ToList();
         if (confirmation.DiscardsChanges && changed.Count > 0)
         {
-            progress.Warn($"The apps' changes to these keys are discarded, but their other changes remain: {Join(changed)}.");
+            progress.Warn($"The apps' changes to these keys are discarded, but their other changes remain: {CoverageFacts.Join(changed)}.");
         }
 
         if (Clients.HasEmulatedKeepAlive)

@@ -6,7 +6,7 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Servers;
 
-/// <summary>Finds and empties the lists, sets, sorted sets, and streams on a server. Any of them can be a queue.</summary>
+/// <summary>Finds and clears the keys that an app might use as job queues: lists, sets, sorted sets, and streams.</summary>
 internal sealed class StoredCollections(DrillServers servers, string server)
 {
     /// <summary>The maximum number of collections, whose keys are all held in memory.</summary>

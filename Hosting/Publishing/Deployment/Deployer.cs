@@ -45,7 +45,7 @@ internal static class Deployer
         var application = await ReadAsync(context, log).ConfigureAwait(false);
         var files = target.Write(application, log);
 
-        // Check again, because building the images takes time. Record the owner first, because the new files aren't evidence of it.
+        // Check again, because building the images takes time. Record the owner before writing the new files.
         var records = await target.ReadOwnersAsync(target.GetObjects(application)).ConfigureAwait(false);
         await ClaimAsync(context, records).ConfigureAwait(false);
         await context.ReportAsync($"Writing {target.Folder}", async () =>

@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 /// <param name="folder">The directory that contains the .env files.</param>
 internal sealed class FilledRecord(string folder)
 {
-    /// <summary>The first line of the file. Version 1 has no such line, and was written by deployments that recorded no owner.</summary>
+    /// <summary>The version header. A file without it is version 1, whose deployment didn't record an owner.</summary>
     private const string Version = "v2";
 
     private readonly string _path = Path.Combine(folder, ".filled");

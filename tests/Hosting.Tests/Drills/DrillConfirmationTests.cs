@@ -38,7 +38,7 @@ public sealed class DrillConfirmationTests : IDisposable
         Assert.True(answered.Success, answered.Data?.Value);
         Message.Names(answered.Data!.Value, "GET /prices", "no job runs twice: payments.", "are discarded");
 
-        // The jobs that follow the drill are the ones that it would have run first.
+        // Wait for jobs from the original queue. They would be duplicates if the drill had run them on the copy.
         var count = File.ReadAllLines(Ledger).Length;
         await Eventually.Is(() => File.ReadAllLines(Ledger).Length > count + 4, TimeSpan.FromMinutes(1));
         Assert.Distinct(File.ReadAllLines(Ledger));

@@ -42,7 +42,7 @@ public sealed class DrillFindingTests
         Assert.Equal((5, "failed"), (files.Length, (string?)JsonNode.Parse(files[1])!["outcome"]));
         Assert.All(files, file => Assert.DoesNotMatch($"secret-value|ann@|{TestApplication.Password}", file));
 
-        // The drill has only started the app again. It would exit if Redis were down before it has connected.
+        // Wait until the restarted app has connected, because it exits if Redis is down at startup.
         await application.AssertRestoredAsync("plain");
         await application.Cache.Nodes[0].KillAsync();
         await application.Cache.RecoverAsync();

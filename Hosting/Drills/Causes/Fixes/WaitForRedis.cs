@@ -27,7 +27,7 @@ internal static class RedisStartup
         }
     }
 
-    // Waiting can't fix a wrong password or certificate. An interrupted TLS handshake has the same failure type, but another cause.
+    // Don't retry a rejected password or certificate. Check the inner exception, because a dropped TLS handshake also fails this way.
     private static bool IsRejected(Exception e) => e is RedisConnectionException
     {
         FailureType: ConnectionFailureType.AuthenticationFailure,

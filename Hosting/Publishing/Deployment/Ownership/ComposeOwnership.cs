@@ -19,7 +19,7 @@ internal sealed class ComposeOwnership(DeploymentContext context, string project
 
     private string ProjectFilter => $"label=com.docker.compose.project={project}";
 
-    /// <summary>Returns the record of a project that this package deploys from a directory.</summary>
+    /// <summary>Returns the ownership record of a Compose project that this package deploys.</summary>
     public Task<OwnerRecord> ReadAsync(string folder) => ReadAsync(
         () => FindDoubtAsync(folder),
         $"To deploy next to it, set {ComposeWriter.ProjectVariable} to another name in "

@@ -39,7 +39,7 @@ internal sealed class KubernetesOwnership(DeploymentContext context, KubernetesT
         var owners = lines.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .ToDictionary(fields => fields[0], fields => fields[^1], StringComparer.Ordinal);
 
-        // Objects without an owner look the same in every environment, so only production takes them without a declaration.
+        // Unowned objects don't identify their environment, so only a production deployment can adopt them implicitly.
         var doubt = !new FilledRecord(target.Folder).HasUnownedDeployment ? OwnerRecord.NoEvidence
             : context.Names.IsProduction ? null
             : OwnerRecord.NotProduction;
