@@ -49,13 +49,17 @@ internal static class AnswerFile
         }
     }
 
-    /// <summary>Saves an answer. Returns the reason that it couldn't be saved, or null.</summary>
-    public static string? TryWrite(string path, DrillAnswer answer)
+    /// <summary>Saves the answer to a question. Returns the reason that it couldn't be saved, or null.</summary>
+    public static string? TryWrite(string path, DrillAnswer answer, DrillQuestion question)
     {
+        // Users replace each null in the file, so omit the ones that weren't part of the question.
+        var asked = question.Actions.Select(action => action.Kind.ToString()).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var properties = JsonSerializer.SerializeToNode(answer, Json)!.AsObject()
+            .Where(property => property.Value is not null || asked.Contains(property.Key)).ToDictionary();
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, JsonSerializer.Serialize(answer, Json) + Environment.NewLine);
+            File.WriteAllText(path, JsonSerializer.Serialize(properties, Json) + Environment.NewLine);
             return null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

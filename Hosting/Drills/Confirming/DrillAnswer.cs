@@ -21,12 +21,10 @@ internal sealed record DrillAnswer
     /// <summary>Gets the question's headings, for a reader of the file. The drill ignores them.</summary>
     public IReadOnlyList<string>? Notes { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Choices? Requests { get; init; }
 
     public bool? CacheMisses { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Choices? Queues { get; init; }
 
     public bool? DiscardChanges { get; init; }

@@ -56,10 +56,11 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
     public async Task ConfirmAsync(bool discovers, DrillPrompt? prompt, Action<string> announce, CancellationToken cancellationToken)
     {
         discovers &= Sites.Any();
+        var misses = _servers.IsCopy ? ProposedAction.CacheMissesOnCopy : ProposedAction.CacheMisses;
         ProposedAction[] actions =
         [
             .. discovers ? await FindRequestsAsync(cancellationToken).ConfigureAwait(false) : [],
-            .. discovers || options.HasTraffic ? [ProposedAction.CacheMisses] : Array.Empty<ProposedAction>(),
+            .. discovers || options.HasTraffic ? [misses] : Array.Empty<ProposedAction>(),
             .. await FindQueuesAsync(cancellationToken).ConfigureAwait(false),
             .. DiscardsChanges ? [ProposedAction.DiscardChanges] : Array.Empty<ProposedAction>(),
         ];
@@ -100,7 +101,7 @@ internal sealed class DrillConfirmation(RunningTopology topology, DrillOptions o
         }
 
         Answer = Answer.With(question, allowed, discovers);
-        var error = AnswerFile.TryWrite(path, Answer);
+        var error = AnswerFile.TryWrite(path, Answer, question);
         if (allowed is not null)
         {
             announce(error is null

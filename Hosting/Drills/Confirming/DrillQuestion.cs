@@ -20,8 +20,12 @@ internal enum ActionKind
 /// <param name="Text">The description that the user sees.</param>
 internal sealed record ProposedAction(ActionKind Kind, string Name, string Text)
 {
-    public static ProposedAction CacheMisses { get; } = new(
-        ActionKind.CacheMisses, string.Empty, "Vary the GET requests, bypass in-memory caches, and delete HybridCache entries from a copy");
+    public static ProposedAction CacheMisses { get; } =
+        new(ActionKind.CacheMisses, string.Empty, "Vary the GET requests, and bypass in-memory caches");
+
+    /// <summary>Gets the form of <see cref="CacheMisses"/> for a drill on a copy, from which it can also delete entries.</summary>
+    public static ProposedAction CacheMissesOnCopy { get; } =
+        CacheMisses with { Text = "Vary the GET requests, bypass in-memory caches, and delete HybridCache entries from a copy" };
 
     public static ProposedAction DiscardChanges { get; } =
         new(ActionKind.DiscardChanges, string.Empty, "Run on a copy of the Redis data, and discard the copy afterward");

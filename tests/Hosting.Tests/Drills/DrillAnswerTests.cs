@@ -33,6 +33,9 @@ public sealed class DrillAnswerTests : IDisposable
         var saved = SaveAndRead(allowed: null);
 
         Assert.All(Question.Actions, action => Assert.Equal((false, true), (saved.Allows(action), saved.IsOpen(action))));
+        var text = File.ReadAllText(FilePath);
+        Assert.Contains("\"cacheMisses\": null", text, StringComparison.Ordinal);
+        Assert.DoesNotMatch("discardChanges|queues", text);
     }
 
     [Fact]
@@ -76,7 +79,7 @@ public sealed class DrillAnswerTests : IDisposable
 
     private DrillAnswer SaveAndRead(HashSet<int>? allowed)
     {
-        Assert.Null(AnswerFile.TryWrite(FilePath, new DrillAnswer().With(Question, allowed, hasRequests: true)));
+        Assert.Null(AnswerFile.TryWrite(FilePath, new DrillAnswer().With(Question, allowed, hasRequests: true), Question));
         return AnswerFile.Read(FilePath);
     }
 }

@@ -43,13 +43,14 @@ public sealed class DrillDiscoveryTests
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData("discover=true", "reached Redis only once: GET /products/1")]
-    [InlineData("requests=/products/1", "reached Redis only once: GET /products/1")]
-    [InlineData("requests=/", "doesn't reach Redis: GET /")]
-    public async Task A_request_is_attributed_although_it_times_out_once_and_then_fills_a_memory_tier(string argument, string coverage)
+    [InlineData("cold", "discover=true", "reached Redis only once: GET /products/1")]
+    [InlineData("cold", "requests=/products/1", "reached Redis only once: GET /products/1")]
+    [InlineData("cold", "requests=/", "doesn't reach Redis: GET /")]
+    [InlineData("fails-once", "discover=true", "reached Redis only once: GET /products/1")]
+    public async Task A_request_is_attributed_although_it_fails_once_and_fills_a_memory_tier(string app, string argument, string coverage)
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder
-            .AddProject<Projects.Catalog>("api").WithArgs("cold").WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
+            .AddProject<Projects.Catalog>("api").WithArgs(app).WithHttpEndpoint().WithReference(cache.AsProcess()).WaitFor(cache));
         application.SaveAnswer(""" "requests": { "api GET /products/{id}": true }, "cacheMisses": false, "discardChanges": true """);
 
         var result = await application.ExecuteAsync(argument, "scenarios=no-fault");

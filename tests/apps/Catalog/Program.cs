@@ -2,6 +2,7 @@
 //   fusion      uses FusionCache instead of HybridCache
 //   memory      gives the cache no Redis tier
 //   cold        never answers the first request for a product
+//   fails-once  returns status 500 for the first request for a product, after filling the cache
 //   blazor      adds /likes, a Blazor Server page whose button writes to Redis
 //   leaks-lock  plants a recovery bug in that page
 //   fixed       applies the fix that a drill suggests for a demoted primary
@@ -48,8 +49,18 @@ if (args.Contains("cold"))
 }
 
 app.MapGet("/", () => Results.Content("""<!DOCTYPE html><title>Catalog</title><a href="/products/1">Product 1</a>""", "text/html"));
-app.MapGet("/products/{id:int:range(1,3)}", (int id, string? call) =>
+var products = app.MapGet("/products/{id:int:range(1,3)}", (int id, string? call) =>
     args.Contains("fusion") ? ReadFusionAsync($"product:{id}", call) : ReadHybridAsync($"product:{id}", call));
+if (args.Contains("fails-once"))
+{
+    var calls = 0;
+    products.AddEndpointFilter(async (context, next) =>
+    {
+        var result = await next(context);
+        return Interlocked.Increment(ref calls) == 1 ? Results.InternalServerError() : result;
+    });
+}
+
 if (args.Contains("blazor"))
 {
     app.UseStaticFiles().UseAntiforgery();

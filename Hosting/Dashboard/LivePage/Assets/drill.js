@@ -15,6 +15,9 @@ const drawDrill = createDrillView(byId('drill-view'), { isCompact: true });
 /** @type {DrillView[]} */
 let drills = [];
 
+/** Whether the AppHost is inspecting the apps and the data, which it does before it asks a question or starts the drill. */
+let isPreparing = false;
+
 /** @param {DrillView | undefined} drill */
 const isRunning = drill => drill?.report?.outcome === 'running';
 
@@ -32,7 +35,7 @@ function showError(message) {
 function show() {
   const drill = getSelected();
   button.classList.toggle('primary', !isRunning(drill));
-  setChildren(button, isRunning(drill) ? [icon('stopped'), 'Cancel drill'] : [icon('play'), 'Run drill']);
+  setChildren(button, isRunning(drill) ? [icon('stopped'), 'Cancel drill'] : isPreparing ? 'Preparing…' : [icon('play'), 'Run drill']);
   [scenarios, ...inputs].forEach(input => { input.disabled = isRunning(drill); });
   setChildren(
     byId('drill-effect'),
@@ -58,20 +61,40 @@ export function showDrills(views) {
 }
 
 /**
+ * Sends a request to start a drill, and shows that it's pending.
+ * @param {string} path
+ * @param {object} body
+ */
+async function prepare(path, body) {
+  isPreparing = true;
+  show();
+  try {
+    return await request('POST', path, body);
+  } finally {
+    isPreparing = false;
+    show();
+  }
+}
+
+/**
  * Starts a drill. If the AppHost responds with a question, the request is repeated with the user's answer.
  * @param {string} path
  * @param {object} options
  */
 async function start(path, options) {
-  const { question } = await request('POST', path, options);
+  const { question } = await prepare(path, options);
   const allowed = question && await askQuestion(question);
   if (allowed) {
-    await request('POST', `${path}/answer`, { arguments: options, allowed });
+    await prepare(`${path}/answer`, { arguments: options, allowed });
   }
 }
 
 form.addEventListener('submit', event => {
   event.preventDefault();
+  if (isPreparing && !isRunning(getSelected())) {
+    return;
+  }
+
   const path = `drills/${encodeURIComponent(topology.value)}`;
   const options = Object.fromEntries(inputs.map(input => [input.name, getValue(input)]));
   showError(null);
