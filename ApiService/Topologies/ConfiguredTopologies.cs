@@ -34,16 +34,16 @@ internal sealed class ConfiguredTopologies
     public bool TryGet(string name, [NotNullWhen(true)] out IRedisConnection? connection) => _byName.TryGetValue(name, out connection);
 
     /// <summary>
-    /// Sets <c>ReadFrom</c> to <c>Replica</c> unless it's configured, so that responses show replication at work. A Raft group keeps
-    /// reading from its leader, because a follower read needs an extra round trip.
+    /// Sets <c>ReadFrom</c> to <c>Replica</c> unless it's configured, so that responses show replication at work. A Raft group prefers
+    /// its leader, because a follower read needs an extra round trip.
     /// </summary>
     public static void ReadFromReplicasByDefault(IConfiguration configuration, string name)
     {
         var setting = $"Redis:{name}:ReadFrom";
-        if ((configuration[setting] ?? configuration["Redis:ReadFrom"]) is null
-            && RedisSettings.Read(configuration, name).Mode != RedisMode.Raft)
+        if ((configuration[setting] ?? configuration["Redis:ReadFrom"]) is null)
         {
-            configuration[setting] = nameof(ReadPreference.Replica);
+            var isRaft = RedisSettings.Read(configuration, name).Mode == RedisMode.Raft;
+            configuration[setting] = isRaft ? nameof(ReadPreference.PreferMaster) : nameof(ReadPreference.Replica);
         }
     }
 

@@ -138,7 +138,7 @@ internal abstract partial class TopologyConnection
         var random = (uint)Random.Shared.Next();
         var node = serving.Choose(call.Access, ReadFrom, random, call.Avoided);
         return node is not null && node != serving.Master && _writeTracker?.HasWrittenAfter(node.ConfirmedEpoch, call.Command) == true
-            ? serving.Choose(Access.ReadLatest, ReadFrom, random, call.Avoided)
+            ? serving.Choose(Access.ReadLatest, ReadPreference.PreferMaster, random, call.Avoided)
             : node;
     }
 

@@ -10,7 +10,7 @@ public sealed class ReadPreferenceTests
     [InlineData("cluster", "Redis:ClientName", "api", ReadPreference.Replica)]
     [InlineData("cluster", "Redis:ReadFrom", "Master", ReadPreference.Master)]
     [InlineData("cluster", "Redis:cluster:ReadFrom", "PreferMaster", ReadPreference.PreferMaster)]
-    [InlineData("raft", "Redis:ClientName", "api", ReadPreference.Master)]
+    [InlineData("raft", "Redis:ClientName", "api", ReadPreference.PreferMaster)]
     [InlineData("raft", "Redis:ReadFrom", "Replica", ReadPreference.Replica)]
     public void The_API_reads_from_replicas_outside_Raft_unless_it_is_configured_otherwise(
         string name, string setting, string value, ReadPreference expected)

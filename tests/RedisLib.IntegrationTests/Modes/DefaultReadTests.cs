@@ -45,6 +45,10 @@ public sealed class DefaultReadTests
         ];
         await Assert.AllAsync(reads, async call => Assert.Contains(
             "PreferMaster", (await Assert.ThrowsAsync<RedisUnavailableException>(() => call)).Message, StringComparison.Ordinal));
+
+        // A random read accepts any node, even for a key whose write wasn't confirmed.
+        await Assert.ThrowsAnyAsync<RedisUnavailableException>(() => strict.WriteAsync("key", "2"u8.ToArray()).AsTask());
+        Assert.Equal("1", (await strict.ReadRandomAsync("key")).Text);
     }
 
     [Fact]
