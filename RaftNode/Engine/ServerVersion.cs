@@ -6,9 +6,6 @@ internal static class ServerVersion
     /// <summary>The Redis version that the server reports. Clients use it to decide which commands they can send.</summary>
     public const string Redis = "8.8.0";
 
-    /// <summary>The Redis version whose commands the first release of this server supported.</summary>
-    public const string RedisOfFirstRelease = "7.0.15";
-
     /// <summary>
     /// The reported Redis version (<see cref="Redis"/>) as an integer, with one byte each for the major, minor and patch versions.
     /// </summary>

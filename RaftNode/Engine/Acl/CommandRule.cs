@@ -8,9 +8,6 @@ namespace RaftNode.Acl;
 /// <param name="Category">The ACL category that the rule refers to, if any.</param>
 internal sealed record CommandRule(bool Allows, string Subject, AclCategories Category = AclCategories.None)
 {
-    /// <summary>Gets a value indicating whether the rule refers to a category for which this server has no commands.</summary>
-    public bool IsUnsupportedCategory => Subject is ['@', ..] && Category == AclCategories.None;
-
     /// <summary>Determines whether the rule applies to a command regardless of its arguments.</summary>
     public bool Covers(Command command) => (command.AllCategories & Category) != AclCategories.None || Includes(command.Name);
 

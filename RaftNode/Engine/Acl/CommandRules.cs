@@ -25,8 +25,6 @@ internal sealed class CommandRules
 
     public bool AllowsAll => _allowsOthers && _rules.IsEmpty;
 
-    public bool HasUnsupportedCategory => _rules.Exists(static rule => rule.IsUnsupportedCategory);
-
     /// <summary>Returns a copy with the specified rule appended and redundant rules removed.</summary>
     public CommandRules With(CommandRule rule) => new(
         _allowsOthers, [.. _rules.Where(one => !rule.Includes(one.Subject)).Append(rule).SkipWhile(one => one.Allows == _allowsOthers)]);

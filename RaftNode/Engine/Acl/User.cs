@@ -30,10 +30,6 @@ internal sealed record User(string Name, ImmutableArray<Selector> Selectors)
 
     public bool IsUnrestricted => Selectors.Any(static selector => selector.IsUnrestricted);
 
-    /// <summary>Gets a value indicating whether the user has a rule that nodes running peer protocol version 3 can't parse.</summary>
-    public bool NeedsUpgradedGroup =>
-        Selectors.Any(static selector => selector.Databases is not null || selector.Commands.HasUnsupportedCategory);
-
     public string[] Flags => AclText.Split($"{(IsEnabled ? "on" : "off")} {(Passwords.IsNoPass ? "nopass" : "")} {SanitizeFlag}");
 
     /// <summary>

@@ -87,22 +87,6 @@ internal sealed class CommandContext(
     /// </summary>
     public byte[]? ReadyKey { get; private set; }
 
-    /// <summary>The protocol version check for the Raft group, or null on a standalone server.</summary>
-    public IGroupVersion? GroupVersion { get; set; }
-
-    /// <summary>Call this before a write that nodes of protocol version 3 or older don't support.</summary>
-    /// <returns>False, after replying with an error, if the Raft group may still have such a node.</returns>
-    public bool RequireUpgradedGroup()
-    {
-        if (GroupVersion?.TryRaise() is not false)
-        {
-            return true;
-        }
-
-        Fail($"ERR a Raft group member is unreachable or too old for this {Command.Name} request: start and update all members first");
-        return false;
-    }
-
     /// <summary>
     /// Enforces the client output buffer limits while a reply of unbounded length is being written. Returns false if the command can stop
     /// writing the reply.

@@ -34,12 +34,6 @@ internal sealed class CommandRunner : IStoreObserver, ICommandHost, IClient
 
     public Propagation Propagation { get; } = new();
 
-    public IGroupVersion? GroupVersion
-    {
-        get => _context.GroupVersion;
-        set => _context.GroupVersion = value;
-    }
-
     public IEnumerable<Command> Commands => _table.All;
 
     public long Id => 1;

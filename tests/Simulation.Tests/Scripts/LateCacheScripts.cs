@@ -1,10 +1,6 @@
-using RaftNode.Raft.Transport.Handshakes;
-
 namespace Simulation.Tests.Scripts;
 
-/// <summary>
-/// Tests when leases are denied: to caches that repeatedly delay writes, and to all caches while the group has nodes on an older version.
-/// </summary>
+/// <summary>Tests that leases are denied to caches that repeatedly delay writes.</summary>
 public sealed class LateCacheScripts
 {
     private const string NoLease = ":0";
@@ -49,18 +45,6 @@ public sealed class LateCacheScripts
 
         Assert.Equal(4, Enumerable.Range(0, 10).Count(_ => new Cache(script).TryDelayWrite(milliseconds: 300)));
         Assert.NotEqual(NoLease, new Cache(script, "other").Renew());
-    }
-
-    [Fact]
-    public void No_lease_is_granted_while_a_node_of_an_older_release_could_vote_during_it()
-    {
-        var tuning = new Tuning { OldestVersion = ProtocolVersions.Chunks };
-        using var script = new ScriptedSimulation(nodeCount: 3, tuning);
-        var cache = new Cache(script);
-        Assert.Equal(NoLease, cache.Renew());
-
-        tuning.OldestVersion = ProtocolVersions.Users;
-        Assert.NotEqual(NoLease, cache.Renew());
     }
 
     private sealed class Cache

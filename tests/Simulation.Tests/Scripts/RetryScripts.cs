@@ -1,5 +1,4 @@
 using RaftNode.Raft.Host.Retries;
-using RaftNode.Raft.Transport.Handshakes;
 
 namespace Simulation.Tests.Scripts;
 
@@ -27,12 +26,10 @@ public sealed class RetryScripts
         script.WaitForCatchUp();
     }
 
-    [Theory]
-    [InlineData(ProtocolVersions.Users)]
-    [InlineData(ProtocolVersions.Newest)]
-    public void A_retry_of_an_evicted_session_is_rejected_after_a_snapshot_and_a_restart(int version)
+    [Fact]
+    public void A_retry_of_an_evicted_session_is_rejected_after_a_snapshot_and_a_restart()
     {
-        var tuning = new Tuning { Retries = new RetryLimits { SessionsPerUser = 1 }, OldestVersion = version };
+        var tuning = new Tuning { Retries = new RetryLimits { SessionsPerUser = 1 } };
         using var script = new ScriptedSimulation(nodeCount: 3, tuning);
         string[] increment = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
         script.Execute(script.Leader, increment);
@@ -49,21 +46,15 @@ public sealed class RetryScripts
     }
 
     [Fact]
-    public void A_retry_across_the_upgrade_runs_once_and_later_sessions_belong_to_their_user()
+    public void A_session_belongs_to_its_user()
     {
-        var tuning = new Tuning { OldestVersion = ProtocolVersions.Users };
-        using var script = new ScriptedSimulation(nodeCount: 3, tuning);
+        using var script = new ScriptedSimulation(nodeCount: 3);
         script.Execute(script.Leader, "ACL", "SETUSER", "bob", "on", ">secret", "+@all", "~*");
         var bob = script.Connect(script.Leader);
         bob(["AUTH", "bob", "secret"]);
-        string[] before = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
-        string[] after = ["RAFT.ONCE", "8", "1", "0", "INCR", "n"];
-        Assert.Equal(":1", bob(before));
+        string[] increment = ["RAFT.ONCE", "7", "1", "0", "INCR", "n"];
 
-        tuning.OldestVersion = ProtocolVersions.Newest;
-
-        Assert.Equal((":1", ":2"), (bob(before), bob(after)));
-        Assert.Equal((":3", ":2"), (script.Execute(script.Leader, after), bob(after)));
+        Assert.Equal((":1", ":2", ":1"), (bob(increment), script.Execute(script.Leader, increment), bob(increment)));
         script.WaitForCatchUp();
     }
 }

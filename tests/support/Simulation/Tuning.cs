@@ -1,7 +1,6 @@
 using RaftNode.Raft.Core;
 using RaftNode.Raft.Host;
 using RaftNode.Raft.Host.Retries;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Raft.Wal;
 
 namespace Simulation;
@@ -15,11 +14,6 @@ internal sealed record Tuning
 
     /// <summary>Gets the log growth, in bytes, that triggers a snapshot. By default, snapshots are taken only on request.</summary>
     public long SnapshotLogBytes { get; init; } = long.MaxValue;
-
-    /// <summary>
-    /// Gets or sets the oldest protocol version that nodes report for their peers. Tests raise it to simulate a rolling upgrade.
-    /// </summary>
-    public int OldestVersion { get; set; } = ProtocolVersions.Newest;
 
     /// <summary>Gets the maximum number of log bytes to cache in memory.</summary>
     public long CachedLogBytes { get; init; } = long.MaxValue;

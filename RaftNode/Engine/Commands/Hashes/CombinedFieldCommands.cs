@@ -37,8 +37,7 @@ internal static class CombinedFieldCommands
     private static void GetAndDelete(CommandContext context)
     {
         if (ElementCommands.TryFind(context, context[1], out HashValue? hash)
-            && FieldExpiryCommands.TryReadFields(context)
-            && context.RequireUpgradedGroup())
+            && FieldExpiryCommands.TryReadFields(context))
         {
             var removed = Reply(context, hash, FieldExpiryCommands.FirstField, context.Count, (found, i) => found.Remove(context[i]));
             FieldChanges.Removed(context, removed, hash?.Count ?? 0);
@@ -48,8 +47,7 @@ internal static class CombinedFieldCommands
     private static void Get(CommandContext context)
     {
         if (!ElementCommands.TryFind(context, context[1], out HashValue? hash)
-            || !FieldOptions.TryRead(context, FieldCommand.Get, out var options)
-            || !context.RequireUpgradedGroup())
+            || !FieldOptions.TryRead(context, FieldCommand.Get, out var options))
         {
             return;
         }
@@ -98,8 +96,7 @@ internal static class CombinedFieldCommands
     private static void Set(CommandContext context)
     {
         if (!FieldOptions.TryRead(context, FieldCommand.Set, out var options)
-            || !ElementCommands.TryFind(context, context[1], out HashValue? found)
-            || !context.RequireUpgradedGroup())
+            || !ElementCommands.TryFind(context, context[1], out HashValue? found))
         {
             return;
         }

@@ -1,7 +1,7 @@
 namespace RaftNode.Commands.Hashes;
 
 /// <summary>Propagates changes to hash fields and raises their keyspace events. Fields are identified by their argument indexes.</summary>
-/// <remarks>Changes are propagated as HDEL, HPEXPIREAT, or HPERSIST, so that earlier releases and Redis 7.4 can apply them.</remarks>
+/// <remarks>Changes are propagated as HDEL, HPEXPIREAT, or HPERSIST, so that Redis 7.4 can apply them.</remarks>
 internal static class FieldChanges
 {
     public static void PropagateExpiry(CommandContext context, long expiresAt, List<int> fields)

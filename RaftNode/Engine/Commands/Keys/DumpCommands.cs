@@ -103,17 +103,11 @@ internal sealed class DumpCommands(RdbSettings settings)
         {
             var entry = DumpPayload.Read(context[3], scratch, context[1], context.State, context.Settings);
 
-            var version = RdbVersions.GetRequired(entry, context.State.Objects);
-            if (version > RdbFormat.VersionWithFieldTtl && !context.RequireUpgradedGroup())
-            {
-                scratch.Remove(context[1]);
-                return;
-            }
-
             // Propagate the payload in the oldest RDB format that can hold the value. Hash field expiration times are propagated as
             // separate commands, because Redis and Valkey serialize them differently.
-            var isConverted = DumpPayload.NeedsNewerRelease(context[3])
+            var isConverted = DumpPayload.NeedsConversion(context[3])
                 && (!context.State.IsReplaying || context.Propagation.ForwardsMessages);
+            var version = RdbVersions.GetRequired(entry, context.State.Objects);
             version = version == RdbFormat.VersionWithFieldTtl ? RdbFormat.Version : version;
             ownPayload = isConverted ? DumpPayload.Create(entry, context.State.Objects, settings, version) : null;
         }

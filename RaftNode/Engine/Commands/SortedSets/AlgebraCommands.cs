@@ -82,8 +82,7 @@ internal static class AlgebraCommands
 
     private static void Store(CommandContext context, SetOperation operation, AlgebraOptions options, ReadOnlySpan<byte> eventName)
     {
-        if (AlgebraRequest.Read(context, start: 2, options) is not { } request
-            || (request.Aggregate == Aggregate.Count && !context.RequireUpgradedGroup()))
+        if (AlgebraRequest.Read(context, start: 2, options) is not { } request)
         {
             return;
         }

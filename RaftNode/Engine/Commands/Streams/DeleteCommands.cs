@@ -50,7 +50,7 @@ internal static class DeleteCommands
                 context.Reply.WriteInteger(NotFound);
             }
         }
-        else if (StreamIds.TryReadAll(context, first, count, out var ids) && context.RequireUpgradedGroup())
+        else if (StreamIds.TryReadAll(context, first, count, out var ids))
         {
             Delete(context, stream, group, policy, ids);
         }

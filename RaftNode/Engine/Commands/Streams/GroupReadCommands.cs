@@ -38,7 +38,7 @@ internal static class GroupReadCommands
             ? stackalloc StreamId[ReadCommands.StreamsOnStack]
             : new StreamId[options.KeyCount];
         ids = ids[..options.KeyCount];
-        if (!TryReadIds(context, options, ids, out var ready) || (options.MinIdle is not null && !context.RequireUpgradedGroup()))
+        if (!TryReadIds(context, options, ids, out var ready))
         {
             return;
         }

@@ -54,7 +54,7 @@ internal static class ProducerCommands
             context.Fail("ERR At least one parameter must be specified"u8);
         }
 
-        if (!context.HasFailed && context.RequireUpgradedGroup())
+        if (!context.HasFailed)
         {
             var current = stream.Producers?.Limits ?? context.Settings.Producers;
             var limits = new ProducerLimits(seconds ?? current.Seconds, size ?? current.Size);
@@ -119,7 +119,7 @@ internal static class ProducerCommands
         {
             context.Fail("ERR IID already exists for this producer with a different stream ID"u8);
         }
-        else if (context.RequireUpgradedGroup())
+        else
         {
             if (known != id)
             {

@@ -22,8 +22,7 @@ internal static class ReleaseCommand
     {
         if (!GroupReplies.TryFind(context, context[1], context[2], out var stream, out var group)
             || !TryReadOptions(context, out var options)
-            || !StreamIds.TryReadAll(context, options.FirstId, options.IdCount, out var ids)
-            || !context.RequireUpgradedGroup())
+            || !StreamIds.TryReadAll(context, options.FirstId, options.IdCount, out var ids))
         {
             return;
         }

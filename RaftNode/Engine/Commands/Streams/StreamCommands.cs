@@ -88,11 +88,6 @@ internal static class StreamCommands
             return;
         }
 
-        if (options.IsExtended && !context.RequireUpgradedGroup())
-        {
-            return;
-        }
-
         var message = options.ProducerIndex == 0 ? default
             : options.ComputesMessageId ? Idempotency.ComputeId(new RequestFields(context.Request, firstField))
             : context[options.ProducerIndex + 1];
@@ -255,8 +250,7 @@ internal static class StreamCommands
 
     private static void Trim(CommandContext context)
     {
-        if (!TrimOptions.TryRead(context, isAdd: false, out var options) || !StreamReplies.TryFind(context, context[1], out var stream)
-            || (options.IsExtended && !context.RequireUpgradedGroup()))
+        if (!TrimOptions.TryRead(context, isAdd: false, out var options) || !StreamReplies.TryFind(context, context[1], out var stream))
         {
             return;
         }

@@ -71,7 +71,6 @@ internal static class ComparisonCommands
     {
         var lookup = context.Database.Locate(context[1]);
         if (context.CheckType(DataType.String, lookup.Entry)
-            && context.RequireUpgradedGroup()
             && new ValueCondition(ValueComparison.Equal, Index: 1).TryEvaluate(context, lookup.Entry, out var isMet))
         {
             DeleteIf(context, lookup, isMet);

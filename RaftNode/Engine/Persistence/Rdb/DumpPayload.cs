@@ -76,14 +76,14 @@ internal static class DumpPayload
     }
 
     /// <summary>
-    /// Determines whether earlier RaftNode releases might reject a payload. This applies to newer RDB versions and to streams, whose stored
+    /// Determines whether a Redis replica might reject a payload as it is. This applies to newer RDB versions and to streams, whose stored
     /// length may be incorrect.
     /// </summary>
-    public static bool NeedsNewerRelease(ReadOnlySpan<byte> payload) =>
+    public static bool NeedsConversion(ReadOnlySpan<byte> payload) =>
         GetVersion(payload) > RdbFormat.Version || HasType(DataType.Stream, payload);
 
     /// <summary>Determines whether a payload contains a value of the specified data type, based on its type byte.</summary>
-    public static bool HasType(DataType type, ReadOnlySpan<byte> payload) =>
+    private static bool HasType(DataType type, ReadOnlySpan<byte> payload) =>
         payload.Length > FooterBytes && TypeTable.Get(RdbFormat.GetValueType(payload[0], GetVersion(payload)))?.Type == type;
 
     /// <summary>Deserializes a payload and stores the value under a key that doesn't exist yet.</summary>

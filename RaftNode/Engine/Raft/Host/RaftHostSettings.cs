@@ -53,10 +53,6 @@ internal sealed class RaftHostSettings
     /// <summary>
     /// Gets or sets the name under which SENTINEL MASTERS lists the leader, in addition to <c>mymaster</c> (<c>cluster-service-name</c>).
     /// </summary>
-    /// <remarks>
-    /// The AppHost passes this setting to every image version. Older versions ignore unknown <c>cluster-</c> settings but fail to start on
-    /// an unknown <c>raft.</c> setting.
-    /// </remarks>
     public string ServiceName { get; set; } = "";
 
     /// <summary>

@@ -17,20 +17,11 @@ internal interface IPeers : IDisposable
 
     IReadOnlyList<PeerStatistics> Statistics { get; }
 
-    /// <summary>Gets the lowest protocol version that was negotiated in any peer's most recent handshake.</summary>
-    int OldestVersion { get; }
-
-    /// <summary>Gets a value indicating whether every peer has completed a handshake since this node started.</summary>
-    bool AreAllVersionsKnown => true;
-
     /// <summary>
     /// Gets the permanent handshake error that keeps this node from connecting to its peers, or null if it has a connection or there is no
     /// such error.
     /// </summary>
     string? PermanentError { get; }
-
-    /// <summary>Rejects future handshakes that use a protocol version older than the specified version.</summary>
-    void RequireVersion(int version);
 
     bool IsConnected(ulong id);
 

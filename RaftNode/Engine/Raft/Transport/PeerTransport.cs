@@ -61,29 +61,11 @@ internal sealed class PeerTransport : IPeers
 
     public IReadOnlyList<PeerStatistics> Statistics => [.. _peers.All.OrderBy(peer => peer.Id).Select(GetStatistics)];
 
-    public int OldestVersion
-    {
-        get
-        {
-            var oldest = (int)ProtocolVersions.Newest;
-            foreach (var peer in _peers.All)
-            {
-                oldest = Math.Min(oldest, peer.Version ?? oldest);
-            }
-
-            return oldest;
-        }
-    }
-
-    public bool AreAllVersionsKnown => _peers.All.All(static peer => peer.Version is not null || peer.LeavesAt is not null);
-
     public string? PermanentError => _peers.All.Any(peer => peer.Active is not null)
         ? null
         : _peers.All.Select(peer => peer.Rejection).FirstOrDefault(rejection => rejection is { IsPermanent: true })?.Text;
 
     public static bool Owns(int token) => token is >= FirstToken and < FirstToken + TokenCount;
-
-    public void RequireVersion(int version) => _peers.RequiredVersion = Math.Max(_peers.RequiredVersion, version);
 
     public bool IsConnected(ulong id) => _peers.Find(id)?.Active is not null;
 

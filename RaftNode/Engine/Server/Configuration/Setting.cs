@@ -13,12 +13,6 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>Gets a value indicating whether the setting can only be set at startup.</summary>
     public bool IsImmutable { get; init; }
 
-    /// <summary>
-    /// Gets a value indicating whether earlier releases ignored this setting. If so, an invalid value causes a warning at startup instead
-    /// of an error.
-    /// </summary>
-    public bool WasIgnored { get; init; }
-
     /// <summary>Gets a value indicating whether the value is redacted in MONITOR and SLOWLOG output.</summary>
     public bool IsSecret { get; init; }
 

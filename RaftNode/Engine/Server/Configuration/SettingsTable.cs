@@ -92,10 +92,10 @@ internal sealed class SettingsTable
             },
             Setting.Number(
                 "stream-idmp-duration", () => store.Producers.Seconds, value => store.Producers = store.Producers with { Seconds = value },
-                1, ProducerLimits.MaxSeconds) with { WasIgnored = true },
+                1, ProducerLimits.MaxSeconds),
             Setting.Number(
                 "stream-idmp-maxsize", () => store.Producers.Size, value => store.Producers = store.Producers with { Size = value },
-                1, ProducerLimits.MaxSize) with { WasIgnored = true },
+                1, ProducerLimits.MaxSize),
             Setting.Memory("stream-node-max-bytes", () => store.StreamNodeMaxBytes, value => store.StreamNodeMaxBytes = value),
             Setting.Number(
                 "stream-node-max-entries", () => store.StreamNodeMaxEntries, value => store.StreamNodeMaxEntries = value, 0, long.MaxValue),
@@ -146,10 +146,10 @@ internal sealed class SettingsTable
         IReadOnlyList<string> values = [.. words.Skip(1)];
         if (Find(words[0]) is not { } setting)
         {
-            var strictNames = All.Where(static definition => !definition.WasIgnored).Select(static definition => definition.Name);
+            var names = All.Select(static definition => definition.Name);
             return Directives.TryApply(words[0], values, isFromFile)
                 ? null
-                : (ConfigurationLine.GetDisplayName(line), UnknownSettings.GetIgnoreReason(words[0], values, strictNames, isFromFile));
+                : (ConfigurationLine.GetDisplayName(line), UnknownSettings.GetIgnoreReason(words[0], values, names, isFromFile));
         }
 
         if (values is [var newer] && FallbackValues.FindClosest(setting.Name, newer) is var (nearest, reason))
@@ -158,16 +158,9 @@ internal sealed class SettingsTable
             return ($"{setting.Name} {newer}", $"{reason}, so '{nearest}' is used instead");
         }
 
-        try
-        {
-            var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
-            set();
-            return null;
-        }
-        catch (SettingException error) when (setting.WasIgnored)
-        {
-            return (setting.Name, error.Message);
-        }
+        var set = values is [var only] ? setting.Parse(only) : setting.ParseWords(values);
+        set();
+        return null;
     }
 
     /// <summary>Creates an access level setting that can only be set at startup.</summary>

@@ -53,7 +53,7 @@ public sealed class RecordedServerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Servers))]
-    public void Payloads_are_restored_and_logged_in_a_format_that_older_nodes_can_read(string name)
+    public void Payloads_are_restored_and_logged_in_a_format_that_older_servers_can_read(string name)
     {
         Unpack(name);
         using var folder = new TestAofDirectory();

@@ -5,7 +5,6 @@ using RaftNode.Raft.Core.Messages;
 using RaftNode.Raft.Transport;
 using RaftNode.Raft.Transport.Codec;
 using RaftNode.Raft.Transport.Framing;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Tests.Raft.Transport.Codec;
 using RaftNode.Tests.Raft.Transport.Framing;
 using TestServers;
@@ -23,23 +22,6 @@ public sealed class PeerRejectionTests
     [Fact]
     public Task F10_a_peer_from_another_cluster_is_rejected_and_both_ends_log_the_reason() =>
         AssertRejectedAsync(settings => settings with { Cluster = "another" }, "Cluster", "belong to different Raft groups");
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Either_end_rejects_a_peer_whose_version_is_too_old_for_the_group(bool isDialer)
-    {
-        using var one = new TransportNode(1);
-        using var two = new TransportNode(2);
-        one.Post(transport => transport.RequireVersion(ProtocolVersions.Newest + 1));
-        Assert.False(one.IsConnectedWith(2));
-
-        (isDialer ? one : two).SetMembers(TransportNodes.Members(one, two));
-
-        const string Words = "(Version): the group requires protocol version 5, but node 2 uses 4";
-        await Eventually.Is(() => one.Log.Has("PeerRefused", Words) && two.Log.Has("RefusedByPeer", Words));
-        Assert.False(one.Log.Has("MemberConnected"));
-    }
 
     [Fact]
     public async Task J11_a_node_that_reuses_an_address_does_not_receive_messages_for_the_previous_node()

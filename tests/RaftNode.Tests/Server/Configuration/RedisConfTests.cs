@@ -72,8 +72,8 @@ public sealed class RedisConfTests : IDisposable
     [InlineData("repl-backlog-size 0")]
     [InlineData("repl-timout 5")]
     [InlineData("shutdown-timeout 10s")]
-    public void An_invalid_replication_directive_that_earlier_releases_ignored_only_causes_a_warning(string line) =>
-        Assert.DoesNotContain("5ecret", Assert.Single(Read(line).IgnoredSettings).ToString());
+    public void An_invalid_replication_directive_prevents_startup_without_revealing_a_secret(string line) =>
+        Assert.DoesNotContain("5ecret", Assert.Throws<ConfigurationException>(() => Read(line)).Message);
 
     [Theory]
     [InlineData("tree-max-node-entries", "128")]

@@ -64,10 +64,6 @@ internal sealed class MutantPeers(IPeers peers, Func<RaftMessage, RaftMessage> c
 
     public IReadOnlyList<PeerStatistics> Statistics => peers.Statistics;
 
-    public int OldestVersion => peers.OldestVersion;
-
-    public void RequireVersion(int version) => peers.RequireVersion(version);
-
     public string? PermanentError => peers.PermanentError;
 
     public bool IsConnected(ulong id) => peers.IsConnected(id);

@@ -97,7 +97,7 @@ internal sealed class SimulatedMachine : IMachine, IRaftEnvironment
     public IPeers OpenPeers(LogIdentity identity, NodeEndpoints endpoints, string secret, PeerInbox inbox)
     {
         Inbox = inbox;
-        return _context.Mutant.Wrap(new SimulatedPeers(this, _context.Tuning, _context.Send), inbox, this);
+        return _context.Mutant.Wrap(new SimulatedPeers(this, _context.Send), inbox, this);
     }
 
     public IStateMachine Wrap(IStateMachine data) => _context.Mutant.Wrap(data, this);

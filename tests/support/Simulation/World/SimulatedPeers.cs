@@ -6,17 +6,13 @@ using RaftNode.Raft.Transport;
 namespace Simulation.World;
 
 /// <summary>The peer transport of a simulated machine.</summary>
-internal sealed class SimulatedPeers(SimulatedMachine machine, Tuning tuning, Action<RaftMessage> send) : IPeers
+internal sealed class SimulatedPeers(SimulatedMachine machine, Action<RaftMessage> send) : IPeers
 {
     public TimeSpan? NextDeadline => null;
 
     public IReadOnlyList<PeerStatistics> Statistics => [];
 
-    public int OldestVersion => tuning.OldestVersion;
-
     public string? PermanentError => null;
-
-    public void RequireVersion(int version) => ArgumentOutOfRangeException.ThrowIfGreaterThan(version, OldestVersion);
 
     public bool IsConnected(ulong id) => true;
 

@@ -13,7 +13,7 @@ namespace RaftNode.Raft.Host.Retries;
 internal sealed class RetryTable(RetryLimits limits, Func<long> maxBytes)
 {
     /// <summary>
-    /// The placeholder user name for sessions that were recorded while the Raft group had nodes older than protocol version 4.
+    /// The placeholder user name for sessions that belong to no user. Only logs and snapshots of release 0.7 and earlier have them.
     /// </summary>
     public const string AnyUser = "";
 

@@ -2,8 +2,8 @@ namespace RaftNode.Raft.Host.Retries;
 
 /// <summary>Serializes a <see cref="RetryTable"/> to and from two Base64 fields in a snapshot.</summary>
 /// <remarks>
-/// All releases read the shared field, which holds the sessions of <see cref="RetryTable.AnyUser"/>: <c>version (1), sessions</c>. Older
-/// releases ignore the users field: <c>version (1), users (4), then each: name, sessions, tombstones (4), then each: id, sequence, time (8
+/// The shared field holds the sessions of <see cref="RetryTable.AnyUser"/>: <c>version (1), sessions</c>. The users field holds all
+/// the other sessions: <c>version (1), users (4), then each: name, sessions, tombstones (4), then each: id, sequence, time (8
 /// each)</c>. Sessions are encoded as <c>count (4), then each: id, acknowledged, time (8 each), replies (4), then each: sequence (8),
 /// length (4), bytes</c>.
 /// </remarks>

@@ -15,8 +15,6 @@ internal sealed class ConnectionProtocol(Handshake handshake, int maxMessageByte
 
     public PeerIdentity Peer => handshake.Peer;
 
-    public int Version => handshake.Version;
-
     /// <summary>Gets the client ports from the peer's last keep-alive, or null if no keep-alive has been received.</summary>
     public ClientPorts? PeerPorts { get; private set; }
 

@@ -28,9 +28,6 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     /// <summary>Gets or sets the pending DNS lookup for the next connection attempt, or null if there is none.</summary>
     public (Task<IPAddress[]> Addresses, HostAndPort Place)? Lookup { get; set; }
 
-    /// <summary>Gets the protocol version negotiated in the last handshake, or null if no handshake has completed.</summary>
-    public int? Version { get; private set; }
-
     /// <summary>Gets or sets the reason the last connection was rejected, or null if it wasn't rejected.</summary>
     public PeerRejection? Rejection { get; set; }
 
@@ -100,7 +97,7 @@ internal sealed class Peer(ulong id, TransportSettings settings)
     public void Attach(PeerConnection connection, TimeSpan now)
     {
         Connects++;
-        (Version, Rejection) = (connection.Protocol.Version, null);
+        Rejection = null;
         if (connection.IsDialed)
         {
             _redialDelay = settings.MinRedial;

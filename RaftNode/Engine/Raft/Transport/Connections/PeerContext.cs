@@ -43,8 +43,7 @@ internal sealed record PeerContext(TransportSettings Settings, INetwork Network,
         connection.Register();
         return connection;
 
-        PeerRejection? Admit(PeerIdentity peer, int version) =>
-            Peers.CheckVersion(peer.Id, version) ?? CheckEncryption(socket) ?? Peers.CheckPeer(peer);
+        PeerRejection? Admit(PeerIdentity peer) => CheckEncryption(socket) ?? Peers.CheckPeer(peer);
     }
 
     public PeerRejection? CheckEncryption(INetworkSocket socket) => Settings.Tls() is { Settings.IsPeerTlsEnabled: true }

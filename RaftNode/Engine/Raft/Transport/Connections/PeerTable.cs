@@ -21,9 +21,6 @@ internal sealed class PeerTable(TransportSettings settings)
     /// <summary>Gets all peers. Peers can be removed, but not added, during enumeration.</summary>
     public Dictionary<ulong, Peer>.ValueCollection All => _peers.Values;
 
-    /// <summary>Gets or sets the minimum protocol version that a peer needs in order to read the group's data.</summary>
-    public int RequiredVersion { get; set; } = ProtocolVersions.Oldest;
-
     public Peer? Find(ulong id) => _peers.GetValueOrDefault(id);
 
     /// <summary>Returns the peer with the specified ID, adding it if it doesn't exist.</summary>
@@ -46,11 +43,6 @@ internal sealed class PeerTable(TransportSettings settings)
             .Where(pair => pair.Peer.Join(pair.member.Peer))
             .Select(pair => pair.Peer)];
     }
-
-    /// <summary>Returns a rejection if the peer's protocol version is too old, or null if the version is supported.</summary>
-    public PeerRejection? CheckVersion(ulong id, int version) => version >= RequiredVersion
-        ? null
-        : new(RejectionReason.Version, $"the group requires protocol version {RequiredVersion}, but node {id} uses {version}. Upgrade it");
 
     /// <summary>
     /// Returns a rejection if an authenticated peer is removed, unknown or a duplicate. Returns null if the peer is allowed to connect.

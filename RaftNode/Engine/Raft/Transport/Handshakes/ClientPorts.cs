@@ -6,8 +6,7 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// Contains the client ports of a node that accepts both plaintext and TLS clients. Both values are zero for any other node.
 /// </summary>
 /// <remarks>
-/// The Raft membership stores only one client port, so keep-alives carry both as little-endian <c>clear:u16 tls:u16</c>. Older versions
-/// ignore this payload.
+/// The Raft membership stores only one client port, so keep-alives carry both as little-endian <c>clear:u16 tls:u16</c>.
 /// </remarks>
 internal readonly record struct ClientPorts(int Plaintext, int Tls)
 {

@@ -13,12 +13,12 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// <param name="self">The identity and shared secret of this node.</param>
 /// <param name="target">The ID of the node being dialed, or null for an inbound connection.</param>
 /// <param name="nonce">A random nonce of <see cref="Hello.NonceBytes"/> bytes.</param>
-/// <param name="admit">
-/// A function that checks an authenticated peer and its protocol version. It returns a rejection, or null to accept the peer.
-/// </param>
-internal sealed class Handshake(
-    TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, int, PeerRejection?> admit)
+/// <param name="admit">A function that checks an authenticated peer. It returns a rejection, or null to accept the peer.</param>
+internal sealed class Handshake(TransportSettings self, ulong? target, ReadOnlyMemory<byte> nonce, Func<PeerIdentity, PeerRejection?> admit)
 {
+    /// <summary>The version of the node-to-node protocol. A peer is accepted if its range of versions includes this one.</summary>
+    public const ushort Version = 4;
+
     private readonly byte[] _cluster = Encoding.UTF8.GetBytes(self.Cluster);
     private byte[] _hello = [];
     private byte[] _challenge = [];
@@ -28,9 +28,6 @@ internal sealed class Handshake(
 
     /// <summary>Gets the identity of the peer. The identity is unverified until the handshake succeeds.</summary>
     public PeerIdentity Peer { get; private set; } = new(target ?? 0, Guid.Empty);
-
-    /// <summary>Gets the negotiated protocol version, or 0 if it hasn't been negotiated yet.</summary>
-    public int Version { get; private set; }
 
     // Each side signs a different label to prevent reflection attacks. The labels are part of the wire format and must not change.
     private static ReadOnlySpan<byte> DialerLabel => "RaftNode peer 1: who connected"u8;
@@ -44,7 +41,7 @@ internal sealed class Handshake(
     {
         if (target is { } id)
         {
-            _hello = new Hello(ProtocolVersions.Oldest, ProtocolVersions.Newest, self.Identity, id, nonce, _cluster).Encode();
+            _hello = new Hello(Version, Version, self.Identity, id, nonce, _cluster).Encode();
             output.Write(FrameKind.Hello, _hello);
         }
     }
@@ -71,8 +68,7 @@ internal sealed class Handshake(
             ?? (Peer.Id == self.Id ? new(RejectionReason.Duplicate, $"both nodes have the ID {self.Id}") : null);
         if (rejection is null)
         {
-            var challenge = new Challenge(Math.Min(ProtocolVersions.Newest, hello.NewestVersion), self.Identity, nonce);
-            (_hello, _challenge, Version, Expected) = (bytes, challenge.Encode(), challenge.Version, FrameKind.Proof);
+            (_hello, _challenge, Expected) = (bytes, new Challenge(Version, self.Identity, nonce).Encode(), FrameKind.Proof);
             output.Write(FrameKind.Challenge, _challenge);
         }
 
@@ -85,7 +81,7 @@ internal sealed class Handshake(
         var rejection = CheckVersions(challenge.Version, challenge.Version) ?? CheckTarget(Peer.Id, challenge.From.Id);
         if (rejection is null)
         {
-            (_challenge, Peer, Version, Expected) = (bytes, challenge.From, challenge.Version, FrameKind.Welcome);
+            (_challenge, Peer, Expected) = (bytes, challenge.From, FrameKind.Welcome);
             output.Write(FrameKind.Proof, ComputeProof(DialerLabel));
         }
 
@@ -96,7 +92,7 @@ internal sealed class Handshake(
     {
         var isAcceptor = target is null;
         var rejection = CryptographicOperations.FixedTimeEquals(proof, ComputeProof(isAcceptor ? DialerLabel : AcceptorLabel))
-            ? admit(Peer, Version)
+            ? admit(Peer)
             : new(RejectionReason.Secret, $"node {Peer.Id} and node {self.Id} have different values for raft.secret");
         if (rejection is null && isAcceptor)
         {
@@ -107,10 +103,9 @@ internal sealed class Handshake(
         return rejection;
     }
 
-    private static PeerRejection? CheckVersions(int oldest, int newest) =>
-        oldest <= ProtocolVersions.Newest && newest >= ProtocolVersions.Oldest ? null : new(
-            RejectionReason.Version,
-            $"one node supports protocol versions {ProtocolVersions.Oldest} to {ProtocolVersions.Newest}, the other {oldest} to {newest}");
+    private PeerRejection? CheckVersions(int oldest, int newest) => oldest <= Version && Version <= newest
+        ? null
+        : PeerRejection.ForVersion($"node {self.Id} uses protocol version {Version}, but node {Peer.Id} supports {oldest} to {newest}");
 
     private PeerRejection? CheckCluster(ReadOnlySpan<byte> cluster) => cluster.SequenceEqual(_cluster)
         ? null

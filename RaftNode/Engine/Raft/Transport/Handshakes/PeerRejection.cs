@@ -7,7 +7,7 @@ namespace RaftNode.Raft.Transport.Handshakes;
 /// <summary>Specifies why a peer connection was rejected. The numeric values are sent over the network, so they must not change.</summary>
 internal enum RejectionReason : ushort
 {
-    /// <summary>The nodes have no protocol version in common, or the peer's version is too old for the group.</summary>
+    /// <summary>The nodes have no protocol version in common.</summary>
     Version = 1,
 
     /// <summary>The peer belongs to a different cluster.</summary>
@@ -40,10 +40,16 @@ internal sealed record PeerRejection(RejectionReason Reason, string Text)
     /// <summary>The maximum length of a received rejection message, in bytes. Longer messages are truncated.</summary>
     private const int MaxTextBytes = 512;
 
+    private const string UpgradeAdvice = "Upgrade the node that runs the older release, and keep its data directory";
+
     /// <summary>
     /// Gets a value indicating whether the rejection is permanent. Rejections caused by an outdated membership or address are transient.
     /// </summary>
     public bool IsPermanent => Reason is not (RejectionReason.Stranger or RejectionReason.Target);
+
+    /// <summary>Creates a <see cref="RejectionReason.Version"/> rejection that says what to do, unless the text already does.</summary>
+    public static PeerRejection ForVersion(string text) =>
+        new(RejectionReason.Version, text.EndsWith(UpgradeAdvice, StringComparison.Ordinal) ? text : $"{text}. {UpgradeAdvice}");
 
     /// <summary>Encodes the rejection as <c>reason:u16 text:utf8</c>.</summary>
     public byte[] Encode() => new MessageWriter().UInt16((ushort)Reason).Bytes(Encoding.UTF8.GetBytes(Text)).Written.ToArray();
@@ -60,6 +66,7 @@ internal sealed record PeerRejection(RejectionReason Reason, string Text)
         var text = bytes[sizeof(ushort)..];
         var readable = Encoding.UTF8.GetString(text[..Math.Min(text.Length, MaxTextBytes)])
             .Select(character => char.IsControl(character) ? '?' : character);
-        return new PeerRejection((RejectionReason)BinaryPrimitives.ReadUInt16LittleEndian(bytes), string.Concat(readable));
+        var reason = (RejectionReason)BinaryPrimitives.ReadUInt16LittleEndian(bytes);
+        return reason == RejectionReason.Version ? ForVersion(string.Concat(readable)) : new(reason, string.Concat(readable));
     }
 }

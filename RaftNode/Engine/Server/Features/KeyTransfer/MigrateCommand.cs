@@ -47,7 +47,7 @@ internal sealed class MigrateCommand(ServerCore server)
             return;
         }
 
-        if (!context.TryReadInteger(5, out var timeout) || !context.TryReadInteger(4, out var database) || !context.RequireUpgradedGroup())
+        if (!context.TryReadInteger(5, out var timeout) || !context.TryReadInteger(4, out var database))
         {
             return;
         }

@@ -59,7 +59,7 @@ internal sealed class LargeRequests(RaftView group, RaftHostSettings settings, P
     /// because chunks contain the raw request and would write passwords (as in ACL SETUSER) to the log.
     /// </summary>
     public bool NeedsChunks(Session session, Command command, in RespRequest request) =>
-        IsLarge(session, command, request) && !group.HasOlderNode
+        IsLarge(session, command, request)
         && !Transaction.GetFlags(session, command).Has(CommandFlags.Admin) && SecretArguments.Find(request, []).Count == 0;
 
     /// <summary>Suspends a client until the chunks of its next request have been appended to the log.</summary>
@@ -93,11 +93,6 @@ internal sealed class LargeRequests(RaftView group, RaftHostSettings settings, P
             Cancel();
             _isOpen = false;
             return false;
-        }
-
-        if (group.HasOlderNode)
-        {
-            Cancel();
         }
 
         if (_session is null)

@@ -7,7 +7,7 @@ using RedisLib.Resp;
 namespace RaftNode.Server.Features.Raft;
 
 /// <summary>Implements RAFT.ONCE, which deduplicates requests by sequence number so that a retried request is applied only once.</summary>
-internal sealed class OnceCommands(RetryTable retries, RaftVersion version, ServerContext server)
+internal sealed class OnceCommands(RetryTable retries, LogVersion version, ServerContext server)
 {
     /// <summary>
     /// The index of the wrapped command's name. It follows four arguments: RAFT.ONCE, the session, the sequence number and the acknowledged
@@ -61,7 +61,7 @@ internal sealed class OnceCommands(RetryTable retries, RaftVersion version, Serv
             return;
         }
 
-        var user = version.IsSupportedByAll ? ((Session)context.Client).User.Name : RetryTable.AnyUser;
+        var user = ((Session)context.Client).User.Name;
         switch (retries.Find(user, session, sequence, acknowledged, context.Now, out var known))
         {
             case RetryOutcome.Executed:
@@ -102,19 +102,16 @@ internal sealed class OnceCommands(RetryTable retries, RaftVersion version, Serv
         }
 
         var reply = GetReplyToCache(context.Reply.Written.Span[start..]);
-        var isOwned = user != RetryTable.AnyUser && version.TryRaise();
-        retries.Record(isOwned ? user : RetryTable.AnyUser, session, sequence, acknowledged, context.Now, reply);
-        var effect = context.Propagation.Add(isOwned ? 7 : 6);
+        version.Record();
+        retries.Record(user, session, sequence, acknowledged, context.Now, reply);
+        var effect = context.Propagation.Add(7);
         effect.WriteBulkString("RAFT.DONE"u8);
         effect.WriteBulkInteger((long)session);
         effect.WriteBulkInteger(sequence);
         effect.WriteBulkInteger(acknowledged);
         effect.WriteBulkInteger(context.Now);
         effect.WriteBulkString(reply);
-        if (isOwned)
-        {
-            effect.WriteBulkString(AclText.Encode(user));
-        }
+        effect.WriteBulkString(AclText.Encode(user));
     }
 
     /// <summary>

@@ -24,8 +24,7 @@ internal sealed class RaftFeature : Feature
         var users = new RaftUsers(server);
         var lifecycle = CreateLifecycle(server, new KeyspaceStateMachine(server, retries, users));
         var group = new RaftView(lifecycle, settings, server.Context);
-        var version = new RaftVersion(state, server.Propagation, lifecycle);
-        server.Context.GroupVersion = group.IsEnabled ? version : null;
+        var version = new LogVersion(server.Propagation);
         var transfer = new GracefulTransfer(group, settings, state);
         var proxies = new ProxyConnections(server);
         var largeRequests = new LargeRequests(group, settings, server.Propagation, state, server.Holds);
@@ -40,7 +39,7 @@ internal sealed class RaftFeature : Feature
         var section = new RaftInfoSection(group, server.Held, proxies, caches);
         var loop = new RaftLoop(
             server, lifecycle, group, users, gate, proxies, largeRequests, waits, transfer, maintenance, caches, events.Step);
-        var userCommands = new RaftUserCommands(server, group, users);
+        var userCommands = new RaftUserCommands(server, users);
         var roles = new RoleReport(group, server.Identity);
         var common = new FeatureParts
         {
@@ -71,7 +70,6 @@ internal sealed class RaftFeature : Feature
             },
             Tick = () =>
             {
-                version.RejectOlderNodes();
                 proxies.Tick(group.Leader);
                 caches.RemoveExpired();
                 cutOff.Tick();

@@ -1,6 +1,5 @@
 using System.Text;
 using RaftNode.Commands;
-using RaftNode.Persistence.Rdb;
 using RaftNode.Raft.Host;
 using RaftNode.Server.Core;
 using RaftNode.Server.Features.Raft.Caches;
@@ -8,7 +7,6 @@ using RaftNode.Server.Features.Raft.Maintenance;
 using RaftNode.Server.Features.Raft.Proxying;
 using RaftNode.Server.Requests;
 using RaftNode.Server.Sessions;
-using RaftNode.Store.Keys;
 using RedisLib.Resp;
 using RedisLib.Slots;
 
@@ -23,7 +21,6 @@ internal sealed class RaftGate(
     : IRaftGate
 {
     private const string Moved = "MOVED";
-    private const int RestorePayloadIndex = 3;
 
     /// <summary>
     /// The time, in milliseconds, that a Redis Cluster client is given to follow a MOVED redirect and stop writing to this node.
@@ -36,12 +33,6 @@ internal sealed class RaftGate(
     private readonly ReadIndexWaits _reads = new(server.Configuration.Raft, server.Holds);
     private readonly List<Session> _waitingForGroup = [];
     private readonly List<KeyPosition> _keys = [];
-
-    /// <summary>
-    /// Whether this node is the leader of a group that includes a node running the first release. The value is refreshed once per event
-    /// loop iteration to avoid querying the transport for every command.
-    /// </summary>
-    private bool _hasOlderNode;
 
     /// <summary>
     /// Gets or sets the term in which this node is serving as leader, or null if it isn't serving. <see cref="RaftLoop"/> updates the
@@ -154,7 +145,6 @@ internal sealed class RaftGate(
     /// <summary>Resumes the suspended clients that can now proceed. Called at the end of each event loop iteration.</summary>
     public void Step()
     {
-        _hasOlderNode = Leadership is not null && group.HasOlderNode;
         maintenance.Step();
         proxy.Step();
         if (Leadership is null && group.Node is { } follower)
@@ -193,19 +183,6 @@ internal sealed class RaftGate(
         command.Name is "save" or "bgsave" or "bgrewriteaof"
         || (command.Name == "debug" && request.Count > 1 && LogBypassingDebugCommands.Contains(Encoding.ASCII.GetString(request[1])));
 
-    /// <summary>
-    /// Returns whether a request would write a log entry that a node running the first release can't apply, which would stop that node.
-    /// Scripts are checked through the individual commands that they call.
-    /// </summary>
-    private static bool IsUnsupportedByOlderNodes(Command command, in RespRequest request) =>
-        CommandUse.MayChangeData(command.Flags)
-        && (command.Group == CommandGroup.Bitmap || command.Group == CommandGroup.HyperLogLog || command.Group == CommandGroup.Stream
-            || (command.Group == CommandGroup.Scripting && command.Name.Contains('|'))
-            || string.CompareOrdinal(command.Since, ServerVersion.RedisOfFirstRelease) > 0
-            || (command.Name == "restore" && request.Count > RestorePayloadIndex
-                && (DumpPayload.GetVersion(request[RestorePayloadIndex]) > RdbFormat.Version
-                    || DumpPayload.HasType(DataType.Stream, request[RestorePayloadIndex]))));
-
     private string? GetUnsupportedError(Session session, Command command, in RespRequest request, bool usesData)
     {
         if (BypassesLog(command, request))
@@ -221,11 +198,6 @@ internal sealed class RaftGate(
         if (usesData && session.Transaction is { Bytes: > LargeRequests.MaxBytes })
         {
             return $"ERR transaction exceeds the Raft limit of {LargeRequests.MaxBytes} bytes: split it into smaller transactions";
-        }
-
-        if (_hasOlderNode && IsUnsupportedByOlderNodes(command, request))
-        {
-            return $"ERR a node in the group runs a version that does not support this {command.Name} command: update all members first";
         }
 
         return null;

@@ -1,7 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Raft.Host;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Sessions;
 
 namespace RaftNode.Server.Features.Raft;
@@ -88,16 +87,6 @@ internal sealed class RaftView(RaftLifecycle lifecycle, RaftHostSettings setting
         Members.Members.Count(member => member.Role == MemberRole.Voter && IsConnected(member.Id)) >= Members.Quorum;
 
     public IEnumerable<Member> Replicas => Members.Members.Where(member => member.Id != Master?.Id);
-
-    /// <summary>
-    /// Gets whether any node was last seen running the first release, which doesn't support chunked requests or newer commands.
-    /// </summary>
-    public bool HasOlderNode => Node?.Peers.OldestVersion < ProtocolVersions.Chunks;
-
-    /// <summary>
-    /// Gets whether all nodes with a known version honor near cache leases. Nodes that run older releases can vote while a lease is active.
-    /// </summary>
-    public bool AllNodesHonorLeases => Node?.Peers.OldestVersion >= ProtocolVersions.Users;
 
     /// <summary>
     /// Gets the error that prevents this node from participating in the group and won't clear by waiting, or null if there is none.

@@ -49,7 +49,7 @@ internal sealed class ScriptCache(ScriptSources texts)
             if (_generation != texts.Generation)
             {
                 _loaded.Clear();
-                foreach (var text in texts.All.Select(StoredScript.Decode))
+                foreach (var text in texts.All.Select(RemoveMarker))
                 {
                     var script = new Script(ComputeHash(text), text);
                     _loaded.Add(script.Hash, script);
@@ -129,7 +129,7 @@ internal sealed class ScriptCache(ScriptSources texts)
     /// </exception>
     public Script Load(ReadOnlySpan<byte> text, bool isValidated, out bool isNew)
     {
-        text = isValidated ? StoredScript.Decode(text.ToArray()) : text;
+        text = isValidated ? RemoveMarker(text.ToArray()) : text;
         var hash = ComputeHash(text);
         isNew = !Loaded.TryGetValue(hash, out var script);
         if (isNew)
@@ -142,7 +142,7 @@ internal sealed class ScriptCache(ScriptSources texts)
 
             script = isValidated ? new Script(hash, text.ToArray()) : Script.Compile(hash, text);
             _loaded.Add(hash, script);
-            texts.Add(StoredScript.Encode(script.Text));
+            texts.Add(script.Text);
             _generation = texts.Generation;
             if (_evalScripts.TryGetValue(hash, out var node))
             {
@@ -161,6 +161,12 @@ internal sealed class ScriptCache(ScriptSources texts)
         _latest = null;
         _evalBytes = 0;
     }
+
+    /// <summary>
+    /// Returns the source code of a script from a log or a snapshot. Releases 0.4 to 0.7 stored a script with a leading <c>!</c> if its
+    /// shebang contained a tab, a carriage return or a quote. No valid script starts with that character.
+    /// </summary>
+    private static byte[] RemoveMarker(byte[] stored) => stored is [(byte)'!', .. var text] ? text : stored;
 
     private void Evict(LinkedListNode<Script> node)
     {

@@ -244,7 +244,7 @@ internal sealed class ScriptCommands(ScriptCache cache, ScriptEngine engine, boo
             var effect = context.Propagation.Add(3);
             effect.WriteBulkString("SCRIPT"u8);
             effect.WriteBulkString("LOAD"u8);
-            effect.WriteBulkString(StoredScript.Encode(script.Text));
+            effect.WriteBulkString(script.Text);
         }
     }
 

@@ -68,7 +68,7 @@ internal static class Shebang
     }
 
     /// <summary>Returns a script's shebang line without the line feed, or an empty span if the script has no shebang.</summary>
-    public static ReadOnlySpan<byte> GetLine(ReadOnlySpan<byte> script) =>
+    private static ReadOnlySpan<byte> GetLine(ReadOnlySpan<byte> script) =>
         script.StartsWith("#!"u8) ? script[..Math.Max(0, script.IndexOf((byte)'\n'))] : [];
 
     /// <summary>

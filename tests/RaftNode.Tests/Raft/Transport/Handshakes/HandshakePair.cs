@@ -16,7 +16,7 @@ internal sealed class HandshakePair
     public HandshakePair(TransportSettings? dialer = null, ulong target = 2, Func<PeerIdentity, PeerRejection?>? admit = null)
     {
         Dialer = ProtocolEnd.Create(dialer ?? CreateSettings(1), target, Nonce);
-        Acceptor = new ProtocolEnd(new Handshake(CreateSettings(2), target: null, Nonce, (peer, _) => admit?.Invoke(peer)));
+        Acceptor = new ProtocolEnd(new Handshake(CreateSettings(2), target: null, Nonce, peer => admit?.Invoke(peer)));
         Dialer.Protocol.Begin();
         Acceptor.Protocol.Begin();
     }
@@ -50,7 +50,7 @@ internal sealed class ProtocolEnd(Handshake handshake)
 
     /// <summary>Creates a connection end that accepts any peer that knows the shared secret.</summary>
     public static ProtocolEnd Create(TransportSettings self, ulong? target, byte[] nonce) =>
-        new(new Handshake(self, target, nonce, (_, _) => null));
+        new(new Handshake(self, target, nonce, _ => null));
 
     public void Feed(ReadOnlySpan<byte> bytes)
     {

@@ -9,6 +9,8 @@ namespace RaftNode.Tests.Raft.Transport.Handshakes;
 
 public sealed class HandshakeTests
 {
+    private const string UpgradeAdvice = "Upgrade the node that runs the older release, and keep its data directory";
+
     private static readonly byte[] ClusterBytes = Encoding.UTF8.GetBytes(HandshakePair.Cluster);
 
     [Theory]
@@ -121,16 +123,32 @@ public sealed class HandshakeTests
         Assert.Equal(RejectionReason.Secret, later.Protocol.Rejection!.Reason);
     }
 
-    [Fact]
-    public void An_unsupported_protocol_version_is_rejected()
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 3)]
+    [InlineData(5, 9)]
+    public void A_peer_without_this_protocol_version_is_rejected_and_both_ends_learn_what_to_do(ushort oldest, ushort newest)
     {
-        var hello = new Hello(
-            ProtocolVersions.Newest + 1, 9, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
+        var hello = new Hello(oldest, newest, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
         var pair = new HandshakePair();
 
         pair.Acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, hello.Encode()));
+        pair.Acceptor.Pass(pair.Dialer, int.MaxValue);
 
-        Assert.Equal(RejectionReason.Version, pair.Acceptor.Protocol.Rejection!.Reason);
+        var expected = new PeerRejection(
+            RejectionReason.Version, $"node 2 uses protocol version 4, but node 1 supports {oldest} to {newest}. {UpgradeAdvice}");
+        Assert.Equal((expected, expected), (pair.Acceptor.Protocol.Rejection, pair.Dialer.Protocol.Rejection));
+    }
+
+    [Fact]
+    public void A_node_that_an_older_release_rejects_adds_what_to_do()
+    {
+        const string Text = "one end speaks protocol versions 1 to 3, the other 4 to 4";
+        var dialer = new HandshakePair().Dialer;
+
+        dialer.Feed(FrameStreams.Frame(FrameKind.Refusal, new PeerRejection(RejectionReason.Version, Text).Encode()));
+
+        Assert.Equal($"{Text}. {UpgradeAdvice}", dialer.Protocol.Rejection!.Text);
     }
 
     [Fact]
@@ -146,24 +164,14 @@ public sealed class HandshakeTests
     }
 
     [Fact]
-    public void B20_both_ends_negotiate_the_newest_common_version()
+    public void A_challenge_with_an_older_protocol_version_is_rejected()
     {
-        var pair = new HandshakePair().Exchange();
-        Assert.Equal(ProtocolVersions.Newest, pair.Dialer.Protocol.Version);
-        Assert.Equal(ProtocolVersions.Newest, pair.Acceptor.Protocol.Version);
-
-        var old = new Hello(1, 1, HandshakePair.CreateSettings(1).Identity, 2, new byte[Hello.NonceBytes], ClusterBytes);
-        var acceptor = new HandshakePair().Acceptor;
-        acceptor.Feed(FrameStreams.Frame(FrameKind.Hello, old.Encode()));
-        Assert.Equal(1, Challenge.Decode(acceptor.Take(int.MaxValue).AsMemory(FrameHeader.Bytes)).Version);
-        Assert.Equal(1, acceptor.Protocol.Version);
-
         var dialer = new HandshakePair().Dialer;
-        dialer.Take(int.MaxValue);
+
         dialer.Feed(FrameStreams.Frame(
-            FrameKind.Challenge, new Challenge(1, HandshakePair.CreateSettings(2).Identity, new byte[Hello.NonceBytes]).Encode()));
-        Assert.Equal(1, dialer.Protocol.Version);
-        Assert.Null(dialer.Protocol.Rejection);
+            FrameKind.Challenge, new Challenge(3, HandshakePair.CreateSettings(2).Identity, new byte[Hello.NonceBytes]).Encode()));
+
+        Assert.Equal(RejectionReason.Version, dialer.Protocol.Rejection!.Reason);
     }
 
     [Fact]

@@ -8,16 +8,16 @@ using RaftNode.Tests.Raft.Transport.Framing;
 
 namespace RaftNode.Tests.Raft.Transport.Handshakes;
 
-/// <summary>Tests that control frames stay compatible with released versions.</summary>
+/// <summary>Tests that control frames stay compatible with releases 0.4 and later.</summary>
 public sealed class WireFormatTests
 {
     private const string DialerNonce = "000102030405060708090A0B0C0D0E0F101112131415161718191A1B1C1D1E1F";
     private const string AcceptorNonce = "202122232425262728292A2B2C2D2E2F303132333435363738393A3B3C3D3E3F";
 
-    private const string HelloBytes = "526166744E6F6465" + "0100" + "0300" + "0100000000000000" + "0200000000000000"
+    private const string HelloBytes = "526166744E6F6465" + "0100" + "0400" + "0100000000000000" + "0200000000000000"
         + "01000000000000000000000000000000" + DialerNonce + "6F6E6520636C7573746572";
 
-    private const string ChallengeBytes = "0300" + "0200000000000000" + "02000000000000000000000000000000" + AcceptorNonce;
+    private const string ChallengeBytes = "0400" + "0200000000000000" + "02000000000000000000000000000000" + AcceptorNonce;
 
     [Fact]
     public void A_released_dialer_gets_the_same_bytes_as_from_its_own_release()
@@ -26,20 +26,20 @@ public sealed class WireFormatTests
 
         acceptor.Feed(CreateFrame(FrameKind.Hello, HelloBytes));
         AssertSends(acceptor, FrameKind.Challenge, ChallengeBytes);
-        acceptor.Feed(CreateFrame(FrameKind.Proof, "AAA6C81B77BB319566A72CCD95C2CC253AD7849F32D0BEE7E962BE6B2FD61208"));
-        AssertSends(acceptor, FrameKind.Welcome, "18C4AD94616EECB42FFF0926CBA07C7526443B6D31BB23BC6CE4D8C8507D39FE");
+        acceptor.Feed(CreateFrame(FrameKind.Proof, "AC64D396AE424BCC401CACA2A9B48BF93BD0D0D0BF0951505952AD6D90D826C0"));
+        AssertSends(acceptor, FrameKind.Welcome, "817A86D8D4D32B7CC7B9C7B72DB06CCD89EB8506C771EA0F0CACD4836CC79F80");
         Assert.True(acceptor.Protocol.IsEstablished);
     }
 
     [Fact]
-    public void The_hello_frame_differs_from_the_released_one_only_in_the_maximum_version()
+    public void The_hello_frame_differs_from_the_released_one_only_in_the_minimum_version()
     {
         var dialer = ProtocolEnd.Create(HandshakePair.CreateSettings(1), target: 2, Convert.FromHexString(DialerNonce));
         dialer.Protocol.Begin();
 
-        AssertSends(dialer, FrameKind.Hello, HelloBytes.Replace("01000300", "01000400", StringComparison.Ordinal));
+        AssertSends(dialer, FrameKind.Hello, HelloBytes.Replace("01000400", "04000400", StringComparison.Ordinal));
         dialer.Feed(CreateFrame(FrameKind.Challenge, ChallengeBytes));
-        Assert.Equal(ProtocolVersions.Users, dialer.Protocol.Version);
+        Assert.Null(dialer.Protocol.Rejection);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Text;
-using RaftNode.Server.Features.Scripts;
 
 namespace RaftNode.Tests.Server.Features.Scripts;
 
@@ -10,22 +9,14 @@ public sealed class ShebangTests
     [InlineData("#!lua flags=no-writes\r\nreturn 42\r\n")]
     [InlineData("#!lua\tflags=no-writes,allow-oom \nreturn 42")]
     [InlineData("#!lua flags='no-writes'\nreturn 42")]
-    public void A_shebang_with_any_whitespace_or_quotes_runs_and_is_hidden_from_older_nodes(string script)
+    public void A_shebang_with_any_whitespace_or_quotes_runs(string script)
     {
         using var server = new InProcessServer();
         using var client = server.Connect();
         var text = Encoding.ASCII.GetBytes(script);
 
         Assert.Equal("42", client.Execute([[.. "EVAL"u8], text, [.. "0"u8]]).ToString());
-        Assert.Equal("!" + script, Encoding.ASCII.GetString(StoredScript.Encode(text)));
-        Assert.Equal(text, StoredScript.Decode(StoredScript.Encode(text)));
     }
-
-    [Theory]
-    [InlineData("return 'a'\r\n")]
-    [InlineData("#!lua flags=no-writes\nreturn 'a'\r\n")]
-    public void A_script_that_older_nodes_can_run_is_stored_unchanged(string script) =>
-        Assert.Equal(script, Encoding.ASCII.GetString(StoredScript.Encode(Encoding.ASCII.GetBytes(script))));
 
     [Theory]
     [InlineData(@"EVAL ""\xef\xbb\xbfreturn 1"" 0", "byte order mark")]

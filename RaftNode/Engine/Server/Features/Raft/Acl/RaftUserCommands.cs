@@ -1,6 +1,5 @@
 using RaftNode.Acl;
 using RaftNode.Commands;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Acl;
 using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
@@ -11,7 +10,7 @@ namespace RaftNode.Server.Features.Raft.Acl;
 /// Implements RAFT.USER, which replicates ACL user changes through the log, and RAFT.AS, which lets a follower forward commands as a
 /// client's user.
 /// </summary>
-internal sealed class RaftUserCommands(ServerCore server, RaftView group, RaftUsers users) : IUserLog
+internal sealed class RaftUserCommands(ServerCore server, RaftUsers users) : IUserLog
 {
     public UserChanges Latest => users.Executed;
 
@@ -43,8 +42,7 @@ internal sealed class RaftUserCommands(ServerCore server, RaftView group, RaftUs
                     : change),
         ];
         var next = users.Executed.With(stored);
-        var needsUpgrade = Array.Exists(stored, change => change.User is { NeedsUpgradedGroup: true });
-        if (IsAllowed(context, next) && (!needsUpgrade || context.RequireUpgradedGroup()))
+        if (IsAllowed(context, next))
         {
             AddRecord(context, "KEEP"u8, string.Join('\n', stored.Select(change => change.Line)));
             users.Propose(next, GetNames(stored), (Session)context.Client);
@@ -129,14 +127,13 @@ internal sealed class RaftUserCommands(ServerCore server, RaftView group, RaftUs
         }
     }
 
-    private void AddRecord(CommandContext context, ReadOnlySpan<byte> verb, string argument)
+    private static void AddRecord(CommandContext context, ReadOnlySpan<byte> verb, string argument)
     {
         var effect = context.Propagation.Add(3);
         effect.WriteBulkString("RAFT.USER"u8);
         effect.WriteBulkString(verb);
         effect.WriteBulkString(AclText.Encode(argument));
         context.Propagation.MarkUrgent();
-        group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
     }
 
     /// <summary>Validates the resulting set of ACL users, and replies with an error if the group can't accept it.</summary>
@@ -152,11 +149,6 @@ internal sealed class RaftUserCommands(ServerCore server, RaftView group, RaftUs
 
     private string? Validate(UserChanges next)
     {
-        if (!users.AreInLog && group.Node!.Peers.OldestVersion < ProtocolVersions.Users)
-        {
-            return "a node in the Raft group runs a version that does not support ACL users: update all members first";
-        }
-
         if (next.Length > RaftUsers.MaxBytes)
         {
             return $"ACL users exceed the {RaftUsers.MaxBytes >> 20} MB limit: use RAFT.USER FORGET to purge users, even deleted ones";

@@ -1,7 +1,6 @@
 using RaftNode.Acl;
 using RaftNode.Raft.Core.Log;
 using RaftNode.Raft.Host;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Core;
 using RaftNode.Server.Sessions;
 using RaftNode.Telemetry.Logging;
@@ -51,9 +50,6 @@ internal sealed class RaftUsers
 
     /// <summary>Gets the ACL user changes from all entries executed so far, including uncommitted entries.</summary>
     public UserChanges Executed { get; private set; } = UserChanges.None;
-
-    /// <summary>Gets whether the log or a snapshot contains ACL users, which older versions can't read.</summary>
-    public bool AreInLog => Executed != UserChanges.None || _server.Users.RaftChanges != UserChanges.None;
 
     /// <summary>Records an ACL user change that a client made on this leader.</summary>
     public void Propose(UserChanges next, string[] names, Session author)
@@ -121,10 +117,6 @@ internal sealed class RaftUsers
         ApplyCommitted();
         _file?.Flush(_server.Users.RaftChanges, _committedAt, _server.State.RealNow);
         Guard.Step(isLeader: _lifecycle?.Node?.Leadership is not null);
-        if (AreInLog)
-        {
-            _node?.Peers.RequireVersion(ProtocolVersions.Users);
-        }
     }
 
     /// <summary>

@@ -122,7 +122,7 @@ internal sealed class CacheCommand(LeasedCaches caches, RaftView group, RaftHost
     {
         if (AcknowledgeCount(context) is { } cache)
         {
-            var length = transfer.IsInProgress || !group.AllNodesHonorLeases ? TimeSpan.Zero : cache.Renew(MaxLease);
+            var length = transfer.IsInProgress ? TimeSpan.Zero : cache.Renew(MaxLease);
             context.Reply.WriteInteger((long)length.TotalMilliseconds);
         }
     }

@@ -14,7 +14,7 @@ internal sealed class ImportRecord(ServerCore server) : IRaftField
     /// <summary>Gets the import state that matches the current data. On the leader, this state may not be committed yet.</summary>
     public ImportState State { get; private set; } = ImportState.None;
 
-    /// <summary>Gets whether the log has ever contained a RAFT.IMPORT record, which older versions can't apply.</summary>
+    /// <summary>Gets whether the log has ever contained a RAFT.IMPORT record.</summary>
     public bool IsInLog { get; private set; }
 
     /// <summary>Gets or sets a callback that is invoked when the import state changes, except when only the offset advances.</summary>
@@ -55,7 +55,7 @@ internal sealed class ImportRecord(ServerCore server) : IRaftField
         Add(CommandName, Encoding.UTF8.GetBytes(Text));
         if (state is { Source: { } source, Position: not null })
         {
-            // Nodes that use protocol version 3 read this record as an unchanged offset and ignore the last argument.
+            // The source isn't part of the state's text, so it follows in a record that repeats the offset.
             State = State with { Source = source };
             AddOffset(arguments: 4).WriteBulkString(Encoding.ASCII.GetBytes(source));
         }

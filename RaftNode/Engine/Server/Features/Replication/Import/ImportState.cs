@@ -50,8 +50,7 @@ internal sealed record ImportState(UInt128 Group, HostAndPort? Master)
     /// Gets the text that stores <see cref="Source"/> or <see cref="EndedAt"/> in a snapshot, or an empty string if neither is set.
     /// </summary>
     /// <remarks>
-    /// The format is <c>1 source {identity}</c> or <c>1 ended {id} {offset}</c>, where 1 is the format version. These values are stored
-    /// separately from <see cref="Text"/> so that nodes that use protocol version 3 can ignore them.
+    /// The format is <c>1 source {identity}</c> or <c>1 ended {id} {offset}</c>, where 1 is the format version.
     /// </remarks>
     public string OriginText => Source is not null ? $"{Version} source {Source}"
         : EndedAt is var (id, offset) ? string.Create(CultureInfo.InvariantCulture, $"{Version} ended {id} {offset}")

@@ -1,7 +1,6 @@
 using RaftNode.Commands;
 using RaftNode.Raft.Core.Membership;
 using RaftNode.Raft.Host;
-using RaftNode.Raft.Transport.Handshakes;
 using RaftNode.Server.Blocking;
 using RaftNode.Server.Features.Replication.Link;
 using RaftNode.Server.Features.Replication.Shared;
@@ -126,7 +125,6 @@ internal sealed class RaftImport : IDisposable
             // full resynchronization, or it would stop at the same command again.
             var position = _link.Phase == LinkPhase.Stopped ? null : _record.State.Position;
             Unlink();
-            Group.Node!.Peers.RequireVersion(ProtocolVersions.Users);
 
             // By sending REPLICAOF, the operator accepts this master's data, so forget the previous source.
             _record.Set(_record.State with { Group = Group.Identity.ClusterId, Master = address, Position = position, Source = null });
@@ -134,11 +132,8 @@ internal sealed class RaftImport : IDisposable
         }
     }
 
-    private string? Validate(HostAndPort master, RaftHost node) =>
-        !_record.IsInLog && node.Peers.OldestVersion < ProtocolVersions.Users
-            ? "a node in the Raft group runs a version that does not support REPLICAOF: update all members first"
-        : node.Core.Members.Members.Any(member => member.Client == master)
-            ? "REPLICAOF cannot target a node of this Raft group: use RAFT.TRANSFER_LEADER to change the leader"
+    private static string? Validate(HostAndPort master, RaftHost node) => node.Core.Members.Members.Any(member => member.Client == master)
+        ? "REPLICAOF cannot target a node of this Raft group: use RAFT.TRANSFER_LEADER to change the leader"
         : null;
 
     private void End(string reason)
@@ -189,7 +184,6 @@ internal sealed class RaftImport : IDisposable
         }
 
         var node = Group.Node;
-        node?.Peers.RequireVersion(ProtocolVersions.Users);
         if (node?.Leadership is { } lead)
         {
             Lead(lead);

@@ -44,18 +44,13 @@ internal sealed class MasterSettings
                     ? throw new SettingException(MinReplicasUnsupportedError)
                     : minimum.ParseWords(words),
             },
-            .. GetTuningDefinitions().Select(static setting => setting with { WasIgnored = true }),
+            Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
+            Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, min: 1),
+            Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
+            Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
+            Setting.Number("shutdown-timeout", () => ShutdownSeconds, value => ShutdownSeconds = value, 0, int.MaxValue),
         ];
     }
-
-    private Setting[] GetTuningDefinitions() =>
-    [
-        Setting.Number("min-replicas-max-lag", () => MaxLagSeconds, value => Require(MinReplicas, value), 0, int.MaxValue),
-        Setting.Memory("repl-backlog-size", () => BacklogBytes, value => BacklogBytes = value, min: 1),
-        Setting.Number("repl-backlog-ttl", () => BacklogSeconds, value => BacklogSeconds = value, 0, long.MaxValue),
-        Setting.Number("repl-ping-replica-period", () => PingSeconds, value => PingSeconds = value, 1, int.MaxValue),
-        Setting.Number("shutdown-timeout", () => ShutdownSeconds, value => ShutdownSeconds = value, 0, int.MaxValue),
-    ];
 
     private void Require(long replicas, long lagSeconds)
     {

@@ -15,11 +15,6 @@ internal static class ReplicaSettingDefinitions
             "replicaof", () => settings.Master is var (host, port) ? $"{host} {port}" : "", ParseMaster, value => settings.Master = value)
             with { IsImmutable = true, WhenEmpty = "no one" },
         Setting.Flag("replica-protect-data", () => settings.ProtectsData == true, value => settings.ProtectsData = value),
-        .. CreateTuning(settings, activate).Select(static setting => setting with { WasIgnored = true }),
-    ];
-
-    private static Setting[] CreateTuning(ReplicaSettings settings, Action activate) =>
-    [
         Setting.Text("masterauth", () => settings.Password, value => settings.Password = value) with { IsSecret = true },
         Setting.Text("masteruser", () => settings.User, value => settings.User = value) with { IsSecret = true },
         Setting.Number("repl-timeout", () => settings.TimeoutSeconds, value => settings.TimeoutSeconds = value, 1, int.MaxValue),

@@ -219,8 +219,8 @@ internal sealed class FunctionCommands(FunctionLibraries libraries, ScriptEngine
     }
 
     /// <summary>
-    /// Propagates FUNCTION RESTORE with the payload reserialized in this server's RDB version, because older Raft nodes reject newer
-    /// versions.
+    /// Propagates FUNCTION RESTORE with the payload reserialized in this server's RDB version, because a replica might reject a newer
+    /// version.
     /// </summary>
     private void PropagateRestore(CommandContext context, IReadOnlyList<byte[]> texts)
     {

@@ -3,19 +3,16 @@ using TestServers;
 
 namespace RaftNode.Tests.Server.Features.Replication.Import;
 
-/// <summary>
-/// Tests that importing data that older nodes don't support raises the group's protocol version, just as a client write does.
-/// </summary>
-public sealed class ImportVersionTests
+/// <summary>Tests that a group imports the stream state that Redis 8 added.</summary>
+public sealed class ImportStreamTests
 {
     private const string OlderWrite = "XADD stream 1-1 field value";
     private const string NewerWrite = "XCFGSET stream IDMP-MAXSIZE 7";
-    private const string VersionRecord = "RAFT.VERSION";
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_version_is_raised_by_the_first_newer_command_of_a_snapshot_or_stream(bool isInSnapshot)
+    public async Task Imported_producer_limits_survive_a_restart(bool isInSnapshot)
     {
         using var server = new InProcessServer("repl-diskless-sync-delay 0");
         using var master = server.Connect();
@@ -27,14 +24,11 @@ public sealed class ImportVersionTests
         await Eventually.Is(() => ImportServers.Execute(node, "XLEN stream") == "1");
         if (!isInSnapshot)
         {
-            Assert.DoesNotContain(VersionRecord, ImportServers.ReadRaftFiles(node), StringComparison.Ordinal);
             master.Do(NewerWrite);
         }
 
         await Eventually.Is(() => HasNewerData(node));
-        Assert.Contains(VersionRecord, ImportServers.ReadRaftFiles(node), StringComparison.Ordinal);
 
-        // Verify that the log contains the command itself, not just the version record.
         Assert.Equal("OK", ImportServers.Execute(node, "REPLICAOF NO ONE"));
         await group.RestartAsync(node);
         await Eventually.Is(() => HasNewerData(group.Servers[0]));
