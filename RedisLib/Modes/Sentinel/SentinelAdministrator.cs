@@ -16,9 +16,6 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     /// <summary>The INFO interval while nodes are added or removed. Sentinels use the same interval during a failover.</summary>
     private const int ResizeInfoMilliseconds = 1000;
 
-    /// <summary>The most replicas that a write fence can record. Its value is <see cref="int.MaxValue"/> minus that number.</summary>
-    private const int MaxFencedReplicas = 10_000;
-
     private readonly ReplicationFormation _replication = new(specification, nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
     private readonly SentinelHello _hello = new(specification, nodes);
@@ -46,7 +43,6 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
 
         // Any master that was replaced is a replica by now, so it is safe to undo what an interrupted failover left behind.
         await ReplicaPriorities.RestoreAsync(nodes).ConfigureAwait(false);
-        await RemoveWriteFencesAsync(cancellationToken).ConfigureAwait(false);
         if (await GetMonitoredMasterAsync(cancellationToken).ConfigureAwait(false) is { } current && current != master)
         {
             master = current;
@@ -275,23 +271,6 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
         if (copies[0].ReplicationId == _syncedReplicationId || !copies.Skip(1).Any(copy => copy.HasKeys))
         {
             await _replication.FollowAsync(monitored, undiscovered, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Restores min-replicas-to-write on nodes where an interrupted failover of version 0.6 or earlier left an unreachable value.
-    /// </summary>
-    private async Task RemoveWriteFencesAsync(CancellationToken cancellationToken)
-    {
-        const string Setting = "min-replicas-to-write";
-        foreach (var node in nodes.DataNodes)
-        {
-            if (int.MaxValue - await nodes.TryGetSettingAsync(node, Setting).ConfigureAwait(false) is <= MaxFencedReplicas and var replicas)
-            {
-                await nodes.RunAsync(node, RedisCommand.Create("CONFIG", "SET", Setting, replicas), cancellationToken)
-                    .ConfigureAwait(false);
-                await nodes.SaveConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
-            }
         }
     }
 }

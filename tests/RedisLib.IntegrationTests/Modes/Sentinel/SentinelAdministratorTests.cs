@@ -153,28 +153,6 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
-    public async Task A_fence_that_a_dead_process_left_behind_is_removed_by_forming_again()
-    {
-        await using var servers = await SentinelServers.StartAsync();
-        await using var administrator = TopologyAdministrator.Create(servers.Specification);
-        await administrator.FormAsync(CancellationToken.None);
-        await using var master = new NodeConnection(new() { Endpoint = servers.DataNodes[0].Endpoint });
-        await master.WaitUntilConnectedAsync();
-        await master.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "min-replicas-to-write", int.MaxValue));
-        Assert.Equal("NOREPLICAS", (await master.SendAsync(RedisCommand.Create("SET", "key", "value"))).ErrorCode);
-
-        await administrator.FormAsync(CancellationToken.None);
-
-        Assert.Equal("OK", (await master.ExecuteAsync(RedisCommand.Create("SET", "key", "value"))).AsString());
-
-        // A fence on a master that required one replica restores that requirement.
-        await master.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "min-replicas-to-write", int.MaxValue - 1));
-        await administrator.FormAsync(CancellationToken.None);
-        var settings = await master.ExecuteAsync(RedisCommand.Create("CONFIG", "GET", "min-replicas-to-write"));
-        Assert.Equal("1", settings.AsMap()["min-replicas-to-write"].AsString());
-    }
-
-    [Fact]
     public async Task The_old_master_accepts_no_writes_after_the_caller_cancels_a_failover_in_progress()
     {
         await using var servers = await SentinelServers.StartAsync();
