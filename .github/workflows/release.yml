@@ -21,7 +21,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      # The API check reads the previous release.
+      # The API check reads the previous release's API and docs.
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0

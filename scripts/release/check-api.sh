@@ -1,25 +1,49 @@
 #!/usr/bin/env bash
-# Checks that the PublicAPI files still list every public member of a release. The build checks that those files match the code.
+# Checks that every public member that a release's user docs name still exists, or is named in this version's section of the upgrade guide.
+# It compares the PublicAPI files, and the build checks that those files match the code.
 #   scripts/release/check-api.sh [COMMIT]    the default is the latest release
 set -euo pipefail
 . "$(dirname "$0")/common.sh"
 
-# Prints the members that remain after applying the *REMOVED* entries.
-remaining_members() {
-  api_members | awk 'sub(/^\*REMOVED\*/, "") { removed[$0]; next } { listed[$0] } END { for (m in listed) if (!(m in removed)) print m }' |
-    api_members
+# Reads Markdown, and prints the identifiers in its code blocks and code spans on one line.
+code_words() {
+  awk -F '`' '/^ *```/ { is_block = !is_block; next } is_block { print; next } { for (i = 2; i <= NF; i += 2) print $i }' |
+    tr -cs 'A-Za-z0-9_' ' '
+  echo
+}
+
+# Prints the entries that a page names and the upgrade steps don't. Many types have a member such as Count, so a page must name the member's
+# type too. A type or an extension method needs only its own name.
+unexplained() {
+  awk -v steps=" $steps " '
+    FILENAME == ARGV[1] { pages[FNR] = " " $0 " "; next }
+    {
+      path = $0
+      sub(/(\(| ->| = ).*/, "", path)
+      gsub(/<[^>]*>|\[.*\]|\.(get|set|init)$/, "", path)
+      count = split(path, words, /[. ]/)
+      name = " " words[count] " "
+      type = / ->/ && !/\(this / ? " " words[count - 1] " " : name
+      if (!index(steps, name)) for (page in pages) if (index(pages[page], name) && index(pages[page], type)) { print; break }
+    }' <(echo "$pages") -
 }
 
 release=${1:-$(scripts/release/latest.sh)} status=0
-files=$(git ls-tree -r --name-only "$release" | grep '/PublicAPI\.Shipped\.txt$') || fail "$release isn't a commit with PublicAPI files."
-for file in $files; do
-  project=${file%/*}
-  released=$(git grep -h '' "$release" -- "$project/PublicAPI.*.txt" | remaining_members)
-  missing=$(LC_ALL=C comm -23 <(echo "$released") <(grep -h '' "$project"/PublicAPI.*.txt | remaining_members))
-  if [ -z "$missing" ]; then
-    echo "$project has all $(wc -l <<<"$released") public members of $release."
+files=$(git ls-tree -r --name-only "$release")
+projects=$(sed -n 's|/PublicAPI\.Shipped\.txt$||p' <<<"$files")
+[ -n "$projects" ] || fail "$release isn't a commit with PublicAPI files."
+pages=$(grep -E '^(docs/.*\.md|([A-Z][^/]*/)?README\.md)$' <<<"$files" | grep -vE '^docs/(design/|upgrading\.md)' |
+  while read -r page; do git show "$release:$page" | code_words; done)
+steps=$(awk -v heading="## Version ${version%.*}" '/^## / { is_current = $0 == heading } is_current' docs/upgrading.md | code_words)
+
+for project in $projects; do
+  released=$(git grep -hv '(forwarded, ' "$release" -- "$project/PublicAPI.*.txt" | remaining_members)
+  broken=$(LC_ALL=C comm -23 <(echo "$released") <(grep -h '' "$project"/PublicAPI.*.txt | remaining_members) | unexplained)
+  if [ -z "$broken" ]; then
+    echo "$project has every member that the docs of $release name, or an upgrade step for it."
   else
-    printf '%s is missing these public members of %s. Restore them:\n%s\n' "$project" "$release" "$missing" >&2
+    printf '%s is missing these members, which the docs of %s name. Restore them, or add a step to docs/upgrading.md:\n%s\n' \
+      "$project" "$release" "$broken" >&2
     status=1
   fi
 done

@@ -17,3 +17,9 @@ checksums() (cd "$output" && echo "$version" && LC_ALL=C && sha256sum "$1"/*)
 
 # api_members: reads PublicAPI files from the standard input, and prints their entries in order.
 api_members() { sed '/^#/d; /^[[:space:]]*$/d' | LC_ALL=C sort --unique; }
+
+# remaining_members: like api_members, but applies the *REMOVED* entries.
+remaining_members() {
+  api_members | awk 'sub(/^\*REMOVED\*/, "") { removed[$0]; next } { listed[$0] } END { for (m in listed) if (!(m in removed)) print m }' |
+    api_members
+}

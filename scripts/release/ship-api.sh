@@ -7,7 +7,7 @@ scripts/release/check-api.sh
 for unshipped in */PublicAPI.Unshipped.txt; do
   [ -n "$(api_members <"$unshipped")" ] || continue
   shipped=${unshipped/Unshipped/Shipped}
-  members=$(grep -h '' "$shipped" "$unshipped" | api_members)
+  members=$(grep -h '' "$shipped" "$unshipped" | remaining_members)
   printf '#nullable enable\n%s\n' "$members" >"$shipped"
   printf '#nullable enable\n' >"$unshipped"
   echo "Updated $shipped."
