@@ -2,7 +2,7 @@
 # previous password until its next restart, and the other nodes use it to read the new password from the updated node and accept it too.
 hash_file=/data/password.sha256
 plaintext_file=/data/password # Written by version 0.3 and earlier.
-previous_hash='' previous_password=''
+previous_hash=''
 
 sha256() { printf %s "$1" | sha256sum | cut -c 1-64; }
 
@@ -10,7 +10,7 @@ rotate_password() {
   previous_password=$(cat "$plaintext_file" 2>/dev/null)
   previous_hash=$(cat "$hash_file" 2>/dev/null)
   [ -z "$previous_password" ] || previous_hash=$(sha256 "$previous_password")
-  if [ -z "$password" ] || [ "$previous_hash" = "$(sha256 "$REDIS_PASSWORD")" ]; then previous_hash='' previous_password=''; fi
+  if [ -z "$password" ] || [ "$previous_hash" = "$(sha256 "$REDIS_PASSWORD")" ]; then previous_hash=''; fi
   [ -z "$password" ] || save_hash "${previous_hash:-$(sha256 "$REDIS_PASSWORD")}"
   rm -f "$plaintext_file"
 }
@@ -26,7 +26,6 @@ default_user_settings() {
 
 exchange_passwords() {
   [ -n "$password" ] || return 0
-  [ -z "$previous_password" ] || push_password
   # Keep the previous hash until the other nodes have read the new password, in case this node restarts before then.
   [ -z "$previous_hash" ] || is_rejected_by_peer || save_hash "$(sha256 "$REDIS_PASSWORD")"
   was_password_rejected || return 0
@@ -54,14 +53,4 @@ accept_password() {
   if read -r setting && [ "$setting" = "$1" ] && IFS= read -r value && [ -n "$value" ] && [ "$value" != "$REDIS_PASSWORD" ]; then
     printf '>%s' "$value" | query_self -x acl setuser default >/dev/null
   fi
-}
-
-# Adds the new password to nodes that still run version 0.3 or earlier, because they don't read it themselves.
-push_password() {
-  for peer in $servers; do push_password_with query_server "$peer"; done
-  for peer in $sentinels; do push_password_with query_sentinel "$peer"; done
-}
-push_password_with() {
-  [ "$("$1" "$2" ping)" = PONG ] ||
-    printf '>%s' "$REDIS_PASSWORD" | REDISCLI_AUTH=$previous_password "$1" "$2" -x acl setuser default >/dev/null
 }

@@ -48,7 +48,6 @@ wait_to_start() {
   $server /tmp/placeholder.conf --sentinel >/dev/null &
   placeholder_pid=$!
   while is_rejected_by_peer && [ $rotation_attempts -gt 0 ]; do
-    [ -z "$previous_password" ] || push_password
     rotation_attempts=$((rotation_attempts - 1))
     sleep 1
   done

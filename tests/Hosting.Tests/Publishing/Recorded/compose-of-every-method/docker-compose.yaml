@@ -24,7 +24,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c50b6d11
+      redis-topologies.script: "2003b7f3"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:

@@ -21,7 +21,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c37db141
+      redis-topologies.script: "8e228dbd"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -48,7 +48,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c50b6d11
+      redis-topologies.script: "2003b7f3"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -83,7 +83,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: ce905016
+      redis-topologies.script: "093d2f1e"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -126,7 +126,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "4ff77fd7"
+      redis-topologies.script: c837c2e7
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -169,7 +169,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: a99b55ad
+      redis-topologies.script: "8d1403a2"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -237,7 +237,7 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "57dfc1f9"
+      redis-topologies.script: "85bd07e0"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
