@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RedisTopologies.Testing.Exploring.Search;
 
 namespace RedisTopologies.Testing;
@@ -33,10 +32,6 @@ public enum ExplorerFaults
 
     /// <summary>Before a command, a failover undoes the last one, two, or three writes. The connections stay usable.</summary>
     LossyFailover = 64,
-
-    /// <summary>Provided for backward compatibility. Use <see cref="LossyFailover"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Failover = LossyFailover,
 
     /// <summary>All faults.</summary>
     All = Default | Expiration | Eviction | LossyFailover,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using RedisLib;
 using RedisLib.Connections;
 using RedisLib.Resp;
@@ -42,10 +41,6 @@ public sealed class TestNode
     public bool IsPrimary => !HasExited && !IsPaused && !IsPartitioned && Role is { } role && NodeProperties.PrimaryRoles.Contains(role)
         && !_topology.Runner.DeposedPrimaries.Contains(Name);
 
-    /// <summary>Provided for backward compatibility. Use <see cref="IsPrimary"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool IsMaster => IsPrimary;
-
     /// <summary>Gets the number of hash slots that this primary serves. Outside a cluster, a primary serves all slots.</summary>
     internal int Slots => Property(NodeProperties.Slots) is { } slots ? SlotRanges(slots).Sum(range => range.Count) : HashSlot.Count;
 
@@ -81,10 +76,6 @@ public sealed class TestNode
             $"{Name} can't be partitioned from the other nodes because {_topology.Name} has no fault injection. "
             + "Call WithFaultInjection() on the topology. "
             + $"Use {nameof(PauseAsync)} to make it unreachable to both nodes and clients.");
-
-    /// <summary>Provided for backward compatibility. Use <see cref="PartitionAsync"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task CutOffAsync() => PartitionAsync();
 
     /// <summary>
     /// Recovers the node from any injected faults by resuming it, healing its network faults, or restarting it, as needed. A primary that

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using RedisTopologies.Hosting.Network.Faults;
 
@@ -46,10 +45,6 @@ public sealed class Fault
     /// <param name="duration">The value of <see cref="Duration"/>.</param>
     public static Fault PartitionPrimary(TimeSpan? duration = null) =>
         new(new(node => $"partition {node}") { Network = node => new NetworkFault.Partition(node) }, duration);
-
-    /// <summary>Provided for backward compatibility. Use <see cref="PartitionPrimary"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static Fault IsolatePrimary(TimeSpan? duration = null) => PartitionPrimary(duration);
 
     /// <summary>Kills the primary to simulate a crash, and restarts it when the fault ends.</summary>
     /// <inheritdoc cref="PartitionPrimary" path="/param"/>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Control;
@@ -30,10 +29,6 @@ public sealed class FaultRunner
     /// <summary>Gets the names of the nodes that still acted as primaries in the latest poll, although they had been replaced.</summary>
     public IReadOnlyList<string> DeposedPrimaries =>
         Topology.Controller.Description is { } description ? Topology.GetDeposedPrimaries(description) : [];
-
-    /// <summary>Provided for backward compatibility. Use <see cref="DeposedPrimaries"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IReadOnlyList<string> DeposedMasters => DeposedPrimaries;
 
     private ExperimentTopology Topology => _topology.Value;
 

@@ -78,7 +78,7 @@ internal static class ConnectionExpressions
         var servers = GetSeeds(topology, RedisTopologyResource.EndpointName);
         var primary = GetPrimaryAddress(topology, servers[0]);
 
-        // For backward compatibility, apps that reference AddRedisSentinel get the address of a sentinel in Host, Port and Uri.
+        // Apps that reference AddRedisSentinel directly get the address of a sentinel in Host, Port and Uri.
         var useSentinel = topology.Shape.Sentinels > 0 && !forHandle && !topology.IsConverted;
         var first = useSentinel ? servers[0] : primary;
         var password = user?.Password ?? topology.PasswordParameter;

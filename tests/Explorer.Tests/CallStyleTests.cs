@@ -246,7 +246,7 @@ public sealed class CallStyleTests
     [InlineData(ExplorerFaults.Default, null)]
     [InlineData(ExplorerFaults.Expiration, "A.B-expiration")]
     [InlineData(ExplorerFaults.Eviction, "A.B-eviction")]
-    [InlineData(ExplorerFaults.Failover, "A.B-failover")]
+    [InlineData(ExplorerFaults.LossyFailover, "A.B-failover")]
     public async Task Only_the_optional_faults_break_a_lock(ExplorerFaults faults, string? token)
     {
         var failure = await Record.ExceptionAsync(() => RedisExplorer.ExploreAsync(

@@ -98,29 +98,6 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
-    public async Task The_hidden_synonyms_find_and_fail_the_primary()
-    {
-        var topology = await shared.HealthyAsync("raft");
-        Assert.Equal(topology.Primaries, topology.Masters);
-        Assert.Equal(topology.Primaries, topology.Nodes.Where(node => node.IsMaster));
-        (Func<Task> Inject, string Role)[] faults =
-        [
-            (topology.KillMasterAsync, "not answering"),
-            (topology.PauseMasterAsync, "paused"),
-            (() => topology.Primaries[0].CutOffAsync(), "partitioned"),
-        ];
-
-        foreach (var (inject, role) in faults)
-        {
-            await topology.RecoverAsync();
-            var primary = await topology.MasterAsync();
-            await inject();
-            Assert.Equal(role, primary.Role);
-        }
-    }
-
-    [Fact]
     public async Task Without_fault_injection_only_a_Raft_node_can_be_partitioned()
     {
         var topology = await shared.HealthyAsync("sentinel");
