@@ -6,7 +6,7 @@ namespace RedisLib.Resp;
 /// Splits a line into words using the rules of redis-cli, inline commands and redis.conf. Words are separated by whitespace and can be
 /// quoted.
 /// </summary>
-public static class InlineWords
+internal static class InlineWords
 {
     /// <summary>Splits a line into words.</summary>
     /// <param name="line">The line to split, without its line terminator.</param>

@@ -8,7 +8,7 @@ namespace RedisLib.Resp;
 /// The operating system commits the memory as it is written. With regular pages, the page faults for a 512 MB buffer can block a thread for
 /// a second on some virtual machines.
 /// </remarks>
-public static partial class LongBuffer
+internal static partial class LongBuffer
 {
     /// <summary>
     /// The minimum buffer size, in bytes, for which huge pages are requested. A smaller buffer might not contain an aligned huge page.

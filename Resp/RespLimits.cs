@@ -3,7 +3,7 @@ namespace RedisLib.Resp;
 /// <summary>
 /// Defines the input limits for RESP readers, which prevent a malicious or faulty peer from exhausting memory or the stack.
 /// </summary>
-public sealed record RespLimits
+internal sealed record RespLimits
 {
     /// <summary>Gets the default limits, which are suitable for reading replies from a Redis server.</summary>
     public static RespLimits Default { get; } = new();

@@ -4,7 +4,7 @@ namespace RedisLib.Resp;
 /// Reads commands from a log such as an append-only file. Unlike client input, a log can contain only arrays of bulk strings and comment
 /// lines that start with <c>#</c>.
 /// </summary>
-public sealed class RespLogReader
+internal sealed class RespLogReader
 {
     /// <summary>The maximum length of a header or comment line, in bytes.</summary>
     private const int MaxLineBytes = 1024;

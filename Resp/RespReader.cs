@@ -9,10 +9,9 @@ namespace RedisLib.Resp;
 /// Incomplete values are buffered internally, so no input is parsed twice and parsing takes linear time. RESP3 attributes are parsed and
 /// discarded.
 /// </remarks>
-/// <param name="limits">The input limits, or <see langword="null"/> to use <see cref="RespLimits.Default"/>.</param>
-public sealed class RespReader(RespLimits? limits = null)
+public sealed class RespReader
 {
-    private readonly RespLimits _limits = limits ?? RespLimits.Default;
+    private readonly RespLimits _limits;
     private readonly PartialLine _line = new();
     private readonly PartialBulkString _bulk = new();
     private PartialAggregate[] _open = new PartialAggregate[4];
@@ -22,6 +21,11 @@ public sealed class RespReader(RespLimits? limits = null)
     private long _valueStart;
     private long _elementStart;
 
+    /// <summary>Creates a reader that accepts strings of up to 512 MiB, and values of up to 1 GiB.</summary>
+    public RespReader() => _limits = RespLimits.Default;
+
+    internal RespReader(RespLimits limits) => _limits = limits;
+
     private enum Step
     {
         Incomplete,
@@ -30,7 +34,7 @@ public sealed class RespReader(RespLimits? limits = null)
     }
 
     /// <summary>Gets a value indicating whether the reader is at a value boundary, with no partially read value.</summary>
-    public bool IsBetweenValues => _offset == _valueStart;
+    internal bool IsBetweenValues => _offset == _valueStart;
 
     /// <summary>Reads the next value.</summary>
     /// <param name="unread">The available bytes. On return, contains the bytes that weren't consumed.</param>

@@ -4,7 +4,7 @@ namespace RedisLib.Resp;
 /// Represents a client request, which consists of a command name and its arguments. The request references the reader's buffer and is valid
 /// only until the next read.
 /// </summary>
-public readonly struct RespRequest
+internal readonly struct RespRequest
 {
     private readonly byte[] _bytes;
     private readonly Segment[] _segments;

@@ -1,7 +1,7 @@
 namespace RedisLib.Resp;
 
 /// <summary>Builds requests one argument at a time, reusing the same buffer for each request.</summary>
-public sealed class RespRequestBuilder
+internal sealed class RespRequestBuilder
 {
     private const int InitialBufferSize = 1024;
     private const int InitialArguments = 16;

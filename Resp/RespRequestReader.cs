@@ -16,7 +16,7 @@ namespace RedisLib.Resp;
 /// The initial input limits, or <see langword="null"/> to use <see cref="RespLimits.Default"/>. The aggregate limit applies to the number
 /// of arguments.
 /// </param>
-public sealed class RespRequestReader(RespLimits? limits = null)
+internal sealed class RespRequestReader(RespLimits? limits = null)
 {
     /// <summary>The minimum free space, in bytes, provided for a receive operation.</summary>
     private const int MinReceiveBytes = 16 * 1024;

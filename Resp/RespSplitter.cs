@@ -5,7 +5,7 @@ namespace RedisLib.Resp;
 /// is buffered. This class is not thread-safe.
 /// </summary>
 /// <remarks>Streamed strings and aggregates (<c>$?</c>, <c>*?</c>) are rejected, because servers send the length up front.</remarks>
-public sealed class RespSplitter
+internal sealed class RespSplitter
 {
     /// <summary>The maximum length of a line, in bytes. Most lines are short, but an error message can quote part of a request.</summary>
     private const int MaxLineBytes = 64 * 1024;

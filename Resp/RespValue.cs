@@ -22,12 +22,12 @@ public readonly struct RespValue
     public static RespValue Null => default;
 
     /// <summary>Gets the null array, encoded as <c>_</c> in RESP3 and <c>*-1</c> in RESP2.</summary>
-    public static RespValue NullArray => new(RespType.Null, null, 1);
+    internal static RespValue NullArray => new(RespType.Null, null, 1);
 
     /// <summary>Gets the RESP type of the value.</summary>
     public RespType Type { get; }
 
-    /// <summary>Gets a value indicating whether this is <see cref="Null"/> or <see cref="NullArray"/>.</summary>
+    /// <summary>Gets a value indicating whether this is a null, which includes the null array of RESP2.</summary>
     public bool IsNull => Type == RespType.Null;
 
     /// <summary>Gets a value indicating whether this is a simple error or a bulk error.</summary>
@@ -83,7 +83,7 @@ public readonly struct RespValue
 
     /// <summary>Creates a simple string, bulk string, verbatim string (<c>txt:...</c>), big number or error from raw bytes.</summary>
     /// <exception cref="ArgumentException"><paramref name="type"/> is not one of these types.</exception>
-    public static RespValue FromBytes(RespType type, byte[] bytes) => type
+    internal static RespValue FromBytes(RespType type, byte[] bytes) => type
         is RespType.SimpleString or RespType.Error or RespType.BulkString
         or RespType.BigNumber or RespType.BulkError or RespType.VerbatimString
         ? new(type, bytes)

@@ -1,7 +1,7 @@
 namespace RedisLib.Resp;
 
 /// <summary>Specifies the RESP protocol version. The numeric values match the argument of the <c>HELLO</c> command.</summary>
-public enum RespVersion
+internal enum RespVersion
 {
     /// <summary>RESP2, supported by Redis 1.2 and later.</summary>
     Resp2 = 2,

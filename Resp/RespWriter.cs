@@ -8,7 +8,7 @@ namespace RedisLib.Resp;
 /// RESP2. This class is not thread-safe.
 /// </summary>
 /// <param name="version">The protocol version that the peer uses.</param>
-public sealed class RespWriter(RespVersion version = RespVersion.Resp3)
+internal sealed class RespWriter(RespVersion version = RespVersion.Resp3)
 {
     /// <summary>
     /// The maximum buffer size, in bytes, that <see cref="Clear"/> retains. Larger buffers are released so that one large reply doesn't

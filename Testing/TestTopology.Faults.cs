@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Testing;
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RedisLib;
 using RedisLib.Slots;
+using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Testing;
 

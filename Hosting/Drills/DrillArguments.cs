@@ -1,6 +1,4 @@
 using System.Globalization;
-using RedisTopologies.Hosting.Drills.Judging;
-using RedisTopologies.Hosting.Drills.Requests;
 
 namespace RedisTopologies.Hosting.Drills;
 

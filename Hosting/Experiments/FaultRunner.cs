@@ -1,13 +1,12 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Control;
-using RedisTopologies.Hosting.Experiments;
 
-namespace RedisTopologies;
+namespace RedisTopologies.Hosting.Experiments;
 
 /// <summary>Injects faults into a running topology and checks what happens to writes meanwhile.</summary>
 /// <remarks>In a test, use the corresponding methods of <c>TestTopology</c> in the RedisTopologies.Testing package.</remarks>
-public sealed class FaultRunner
+internal sealed class FaultRunner
 {
     private readonly Lazy<ExperimentTopology> _topology;
 
@@ -24,7 +23,7 @@ public sealed class FaultRunner
         _topology = new(() => new ExperimentTopology(topologies[topology.Name]), LazyThreadSafetyMode.PublicationOnly);
     }
 
-    internal FaultRunner(RunningTopology topology) => _topology = new(new ExperimentTopology(topology));
+    public FaultRunner(RunningTopology topology) => _topology = new(new ExperimentTopology(topology));
 
     /// <summary>Gets the names of the nodes that still acted as primaries in the latest poll, although they had been replaced.</summary>
     public IReadOnlyList<string> DeposedPrimaries =>

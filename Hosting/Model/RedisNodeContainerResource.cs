@@ -5,7 +5,7 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="command">The server executable inside the image, such as <c>redis-server</c>.</param>
 /// <param name="topology">The topology that the node belongs to.</param>
 /// <param name="isSentinel">Whether the node is a sentinel.</param>
-public sealed class RedisNodeContainerResource(string name, string command, RedisTopologyResource topology, bool isSentinel)
+internal sealed class RedisNodeContainerResource(string name, string command, RedisTopologyResource topology, bool isSentinel)
     : ContainerResource(name, command), IRedisNodeResource
 {
     /// <inheritdoc />

@@ -6,7 +6,7 @@ namespace Aspire.Hosting.ApplicationModel;
 /// <param name="workingDirectory">The directory that contains the node's configuration file and data.</param>
 /// <param name="topology">The topology that the node belongs to.</param>
 /// <param name="isSentinel">Whether the node is a sentinel.</param>
-public sealed class RedisNodeProcessResource(
+internal sealed class RedisNodeProcessResource(
     string name, string command, string workingDirectory, RedisTopologyResource topology, bool isSentinel)
     : ExecutableResource(name, command, workingDirectory), IRedisNodeResource
 {

@@ -1,11 +1,10 @@
 using RedisLib;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Encryption;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
-using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -59,13 +58,13 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// </remarks>
     public ReferenceExpression ConnectionStringExpression => this.TryGetLastAnnotation<ConnectionStringRedirectAnnotation>(out var redirect)
         ? redirect.Resource.ConnectionStringExpression
-        : Publication?.ConnectionString ?? ConnectionExpressions.ConnectionString(this);
+        : PublishedConnection?.ConnectionString ?? ConnectionExpressions.ConnectionString(this);
 
     /// <summary>
     /// Gets the TLS options that RedisLib needs to trust the nodes, or <see langword="null"/> if TLS is disabled or the app is being
     /// published.
     /// </summary>
-    public RedisTls? Tls => ReadNodesEarly()?.PlanRuntime().Tls.Value?.Client;
+    internal RedisTls? Tls => ReadNodesEarly()?.PlanRuntime().Tls.Value?.Client;
 
     /// <summary>
     /// Gets a message that explains why the nodes can't run on this machine and what to install. The value is <see langword="null"/> if the
@@ -95,24 +94,21 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
     internal ITopologyNodes? NodesInModel { get; set; }
 
-    /// <summary>Gets or sets the publishing configuration of the topology. The value is null in run mode.</summary>
-    internal Publication? Publication { get; set; }
-
-    /// <summary>Gets the part of <see cref="Publication"/> from which connection strings are built.</summary>
-    internal IPublishedConnection? PublishedConnection => Publication;
+    /// <summary>Gets or sets how apps connect to the deployed topology. The value is null in run mode.</summary>
+    internal IPublishedConnection? PublishedConnection { get; set; }
 
     /// <summary>Gets or sets the link to the <see cref="RedisResource"/> that represents this topology, or null if there is none.</summary>
-    internal RedisHandle? Handle { get; set; }
+    internal IRedisLink? Link { get; set; }
 
     /// <summary>Gets a value indicating whether the topology replaced an <c>AddRedis</c> resource.</summary>
-    internal bool IsConverted => Handle is { IsReplaced: true };
+    internal bool IsConverted => Link is { IsReplaced: true };
 
     /// <summary>Returns <see cref="NodesInModel"/> after applying the latest settings of the <c>AddRedis</c> resource.</summary>
     internal ITopologyNodes? ReadNodesEarly()
     {
         if (NodesInModel is { Plan: null })
         {
-            Handle?.CopySettings();
+            Link?.CopySettings();
         }
 
         return NodesInModel;
@@ -121,7 +117,7 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     /// <summary>Changes the settings, and discards any nodes that were created from the previous ones.</summary>
     internal void ChangeSettings(Action<TopologySettings> change)
     {
-        Handle?.CopySettings();
+        Link?.CopySettings();
         change(Settings);
         NodesInModel?.Reset();
     }
@@ -136,8 +132,8 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
         {
             throw new DistributedApplicationException(useRaftNode
                 ? $"{setting}: {Name} requires Redis or Valkey because RaftNode has no {ModeNames.Of(Mode)} mode. Remove the setting, "
-                    + "or use AddRedisRaft, which provides automatic failover."
-                : $"{setting}: {Name} requires RaftNode. Remove the setting, or use AddRedisServer or AddRedisSentinel.");
+                    + "or use WithRaft, which provides automatic failover."
+                : $"{setting}: {Name} requires RaftNode. Remove the setting, or use WithReplication or WithSentinel.");
         }
 
         if (useRaftNode)
@@ -151,5 +147,5 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     }
 
     IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>
-        Publication?.Properties ?? ConnectionExpressions.Properties(this);
+        PublishedConnection?.Properties ?? ConnectionExpressions.Properties(this);
 }

@@ -11,6 +11,8 @@ internal interface IPublishedConnection
     /// <summary>Gets the TLS settings for apps, or null if TLS isn't enabled.</summary>
     ClientTls? ClientTls { get; }
 
+    ReferenceExpression ConnectionString { get; }
+
     IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties { get; }
 
     /// <summary>Gets the server addresses that are listed in the connection string.</summary>

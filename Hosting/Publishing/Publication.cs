@@ -211,3 +211,12 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
         yield return new("Mode", ReferenceExpression.Create($"{ModeNames.Of(managed.Mode)}"));
     }
 }
+
+internal static class TopologyPublication
+{
+    extension(RedisTopologyResource topology)
+    {
+        /// <summary>Gets the publishing configuration of the topology. The value is null in run mode.</summary>
+        public Publication? Publication => (Publication?)topology.PublishedConnection;
+    }
+}

@@ -20,7 +20,7 @@ internal sealed class PublicationCompletion(IDistributedApplicationBuilder build
         {
             var logger = loggers.CreateLogger(HostingLog.Category);
             topology.Publication!.Complete(new PublicationLog(logger, PublishingTargets.Environment));
-            if (topology.Publication.ExistingServersReason is { } reason)
+            if (topology.Publication!.ExistingServersReason is { } reason)
             {
                 HostingLog.ExistingServersKept(logger, topology.Name, reason);
             }

@@ -16,8 +16,8 @@ internal static class PublishModeRegistration
         topology.PasswordParameter =
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
         topology.Settings.UseNetworkTimeouts();
-        topology.Publication = new Publication(builder, topology);
-        topology.Publication.UpdateParameter();
+        topology.PublishedConnection = new Publication(builder, topology);
+        topology.Publication!.UpdateParameter();
         builder.Services.AddSingleton<IDistributedApplicationEventingSubscriber>(
             services => ActivatorUtilities.CreateInstance<PublicationCompletion>(services, builder, topology));
         PublishingSteps.Add(builder, topology);

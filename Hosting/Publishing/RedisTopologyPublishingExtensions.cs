@@ -43,7 +43,7 @@ public static class RedisTopologyPublishingExtensions
         return ICustomPublishing.For(builder.Resource).ManagedRedis is null
             ? throw new DistributedApplicationException(
                 $"{builder.Resource.Name}: Azure Managed Redis can't replace a Raft group, because it can lose acknowledged writes. "
-                + $"Remove {nameof(PublishAsAzureManagedRedis)} to deploy the Raft nodes, or use AddRedisReplication instead.")
+                + $"Remove {nameof(PublishAsAzureManagedRedis)} to deploy the Raft nodes, or use WithReplication instead.")
             : ChooseOnAzure(builder, hasOwnServers: false);
     }
 

@@ -4,7 +4,7 @@ namespace RedisLib.Administration;
 /// Administers a Raft group, whose nodes can be added and removed while it is running. <see cref="TopologyAdministrator.Create"/> returns
 /// an implementation of this interface for <see cref="RedisMode.Raft"/>.
 /// </summary>
-public interface IGroupAdministrator : ITopologyAdministrator
+internal interface IGroupAdministrator : ITopologyAdministrator
 {
     /// <summary>
     /// Sets the servers that should be in the group. <see cref="ITopologyAdministrator.FormAsync"/> then adds any that don't yet belong to

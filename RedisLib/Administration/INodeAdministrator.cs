@@ -6,7 +6,7 @@ namespace RedisLib.Administration;
 /// Shares an administrator's connections, so that monitoring doesn't need a second connection to each node. Every administrator that
 /// <see cref="TopologyAdministrator.Create"/> returns implements this interface.
 /// </summary>
-public interface INodeAdministrator : IResizableAdministrator
+internal interface INodeAdministrator : IResizableAdministrator
 {
     /// <summary>Returns the connection to a node, which is created if necessary. Don't dispose it or send blocking commands.</summary>
     /// <remarks>

@@ -4,7 +4,7 @@ namespace RedisLib.Administration;
 /// Replaces a master that is down, even if that loses writes. <see cref="TopologyAdministrator.Create"/> returns an implementation of this
 /// interface for every mode except <see cref="RedisMode.Raft"/>.
 /// </summary>
-public interface IRecoveryAdministrator : ITopologyAdministrator
+internal interface IRecoveryAdministrator : ITopologyAdministrator
 {
     /// <summary>Promotes a replica without checking how current it is. The writes that it lacks are permanently lost.</summary>
     /// <param name="replica">The replica to promote. If an automatic failover promotes another first, the result names it.</param>

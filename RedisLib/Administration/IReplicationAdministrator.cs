@@ -4,7 +4,7 @@ namespace RedisLib.Administration;
 /// Administers a master and its replicas, which have no automatic failover. <see cref="TopologyAdministrator.Create"/> returns an
 /// implementation of this interface for <see cref="RedisMode.MasterReplica"/>.
 /// </summary>
-public interface IReplicationAdministrator : ITopologyAdministrator
+internal interface IReplicationAdministrator : ITopologyAdministrator
 {
     /// <summary>
     /// Promotes a replica without the cooperation of its master, and makes the other reachable replicas replicate from the promoted node.

@@ -7,4 +7,4 @@ namespace RedisLib.Administration;
 /// The sentinels' configuration epoch before the promotion, or 0 if there are no sentinels. A sentinel's configuration is newer than this
 /// intent only if it has a higher epoch.
 /// </param>
-public sealed record PromotionIntent(RedisEndpoint OldMaster, RedisEndpoint NewMaster, long Epoch);
+internal sealed record PromotionIntent(RedisEndpoint OldMaster, RedisEndpoint NewMaster, long Epoch);

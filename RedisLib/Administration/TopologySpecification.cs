@@ -20,13 +20,13 @@ public sealed record TopologySpecification
     /// A server that restarts from its append-only file loses its replication history. Without this list, multiple nodes that hold data are
     /// treated as having unrelated datasets and are rejected.
     /// </remarks>
-    public IReadOnlyList<RedisEndpoint> LastInSync { get; init; } = [];
+    internal IReadOnlyList<RedisEndpoint> LastInSync { get; init; } = [];
 
     /// <summary>
     /// Gets the nodes in <see cref="LastInSync"/> that were up to date with the master when it was last seen, or <see langword="null"/> if
     /// unknown. The other nodes have stale data, so they become replicas and are not chosen as the master.
     /// </summary>
-    public IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
+    internal IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
 
     /// <summary>Gets a callback that durably records which replica is about to be promoted, or <see langword="null"/>.</summary>
     /// <remarks>
@@ -34,7 +34,7 @@ public sealed record TopologySpecification
     /// the replica has all of them, so it must return quickly. If the failover is then abandoned, the callback receives
     /// <see langword="null"/> before writes resume. It isn't called in Cluster or Raft mode, where the nodes record their own roles.
     /// </remarks>
-    public Action<PromotionIntent?>? SavePromotionIntent { get; init; }
+    internal Action<PromotionIntent?>? SavePromotionIntent { get; init; }
 
     /// <summary>Gets the sentinels. Empty except in <see cref="RedisMode.Sentinel"/> mode.</summary>
     public IReadOnlyList<TopologyNode> Sentinels { get; init; } = [];
@@ -70,7 +70,7 @@ public sealed record TopologySpecification
     /// Gets the addresses at which the administrator connects to nodes, keyed by their announced endpoints. Nodes that aren't listed are
     /// reached at their announced endpoints.
     /// </summary>
-    public IReadOnlyDictionary<RedisEndpoint, RedisEndpoint> ConnectTo { get; init; } =
+    internal IReadOnlyDictionary<RedisEndpoint, RedisEndpoint> ConnectTo { get; init; } =
         ReadOnlyDictionary<RedisEndpoint, RedisEndpoint>.Empty;
 
     /// <summary>Returns the mode and the node endpoints. The password is not included.</summary>

@@ -20,7 +20,7 @@ internal sealed class Handshake(
 
     public NodeSocket Socket { get; } = socket;
 
-    public RespReader Reader { get; } = new(options.ReplyLimits);
+    public RespReader Reader { get; } = new();
 
     public RespVersion Protocol { get; private set; } = RespVersion.Resp2;
 

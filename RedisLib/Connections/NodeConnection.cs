@@ -12,10 +12,9 @@ namespace RedisLib.Connections;
 /// <remarks>
 /// <para>While the connection is down, calls throw <see cref="RedisConnectionException"/> with
 /// <see cref="RedisConnectionException.MayHaveBeenApplied"/> set to false. A call fails immediately if the last connection attempt failed.
-/// If the connection was only just lost, the call first waits up to <see cref="ReconnectGrace"/>, which hides brief interruptions. Failing
+/// If the connection was only just lost, the call first waits up to 100 milliseconds, which hides brief interruptions. Failing
 /// over to another node is the caller's responsibility.</para>
-/// <para>Blocking commands (BLPOP, WAIT, XREAD BLOCK) block every caller that shares the connection. Send MULTI/EXEC transactions with
-/// <see cref="SendBatchAsync"/>.</para>
+/// <para>Blocking commands (BLPOP, WAIT, XREAD BLOCK) block every caller that shares the connection.</para>
 /// <para>A dedicated thread reads replies. Continuations run on the thread pool, except when only one command is in flight: that
 /// continuation runs inline on the reader thread. If it blocks, a new thread takes over reading within tens of milliseconds, and the link
 /// uses the thread pool for all later continuations.</para>
@@ -26,7 +25,7 @@ public sealed class NodeConnection : IAsyncDisposable
     /// The time that a call waits for the connection to be restored after a disconnect. This is long enough to reconnect to a running
     /// server on the same machine or local network.
     /// </summary>
-    public static readonly TimeSpan ReconnectGrace = TimeSpan.FromMilliseconds(100);
+    internal static readonly TimeSpan ReconnectGrace = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeConnectionOptions _options;
     private readonly NodeTelemetry _telemetry;
@@ -54,7 +53,7 @@ public sealed class NodeConnection : IAsyncDisposable
     public bool IsConnected => _linkManager.Link is { BreakReason: null };
 
     /// <summary>Gets the negotiated RESP version, or <see langword="null"/> while the connection is down.</summary>
-    public RespVersion? Protocol => _linkManager.Link?.Protocol;
+    internal RespVersion? Protocol => _linkManager.Link?.Protocol;
 
     /// <summary>
     /// Gets or sets the reason that this server was replaced by another, or null if it wasn't. Writes that a replaced server acknowledges
@@ -88,7 +87,7 @@ public sealed class NodeConnection : IAsyncDisposable
     internal bool HasAuthFailure => ConnectFailureMessage.IsAuthFailure(_linkManager.Failure);
 
     /// <summary>Gets the number of commands that are waiting for a reply.</summary>
-    public int PendingCommands => _linkManager.Link?.PendingCount ?? 0;
+    internal int PendingCommands => _linkManager.Link?.PendingCount ?? 0;
 
     /// <summary>Gets a message that names the node and explains why it isn't connected, or null if it is connected.</summary>
     internal string? DisconnectedReason => IsConnected ? null : $"{Endpoint}: {DescribeDisconnect()}";
@@ -153,7 +152,7 @@ public sealed class NodeConnection : IAsyncDisposable
     /// <param name="cancellationToken">A token to cancel the wait. Commands that were already sent may still run.</param>
     /// <returns>One reply for each command, in the same order.</returns>
     /// <exception cref="RedisConnectionException">The connection is down or was lost, or the batch timed out.</exception>
-    public async ValueTask<IReadOnlyList<RespValue>> SendBatchAsync(
+    internal async ValueTask<IReadOnlyList<RespValue>> SendBatchAsync(
         IReadOnlyList<RedisCommand> commands, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(commands);
@@ -170,7 +169,7 @@ public sealed class NodeConnection : IAsyncDisposable
 
     /// <summary>Drops the current TCP connection and reconnects. Pending commands fail.</summary>
     /// <param name="reason">The reason to log and to include in the exceptions of pending commands.</param>
-    public void Drop(string reason)
+    internal void Drop(string reason)
     {
         _linkManager.Link?.Break(reason);
         Writes?.Connection.Drop(reason);

@@ -18,7 +18,7 @@ public sealed record NodeConnectionOptions
     /// Gets the address to open the socket to instead of <see cref="Endpoint"/>, for example to bypass a proxy. <see cref="Endpoint"/>
     /// still identifies the node in errors, telemetry and certificate validation.
     /// </summary>
-    public RedisEndpoint? ConnectTo { get; init; }
+    internal RedisEndpoint? ConnectTo { get; init; }
 
     /// <summary>Gets the ACL user name, or <see langword="null"/> for the default user. A user name requires a password.</summary>
     public string? User { get; init; }
@@ -59,54 +59,51 @@ public sealed record NodeConnectionOptions
     public TimeSpan TransferTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Gets how long the connection can be idle before a PING is sent to check that the node is still reachable.</summary>
-    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Gets the maximum number of commands in flight. Additional callers wait until there is space. The default is 8,192, which a server
     /// processes in a few milliseconds.
     /// </summary>
-    public int MaxPendingCommands { get; init; } = 8192;
+    internal int MaxPendingCommands { get; init; } = 8192;
 
     /// <summary>
     /// Gets the commands to run after HELLO and AUTH on every connection attempt, such as READONLY or SUBSCRIBE. If any of them returns an
     /// error, the attempt fails.
     /// </summary>
-    public IReadOnlyList<RedisCommand> SetupCommands { get; init; } = [];
+    internal IReadOnlyList<RedisCommand> SetupCommands { get; init; } = [];
 
     /// <summary>
     /// Gets the commands to run after <see cref="SetupCommands"/>. The connection still succeeds if the server doesn't support one of these
     /// commands or the user isn't permitted to run it.
     /// </summary>
-    public IReadOnlyList<RedisCommand> OptionalSetupCommands { get; init; } = [];
+    internal IReadOnlyList<RedisCommand> OptionalSetupCommands { get; init; } = [];
 
     /// <summary>Gets the RESP version to request. The connection falls back to RESP2 if the server doesn't support HELLO.</summary>
-    public RespVersion Protocol { get; init; } = RespVersion.Resp3;
-
-    /// <summary>Gets the limits on the size and nesting depth of replies.</summary>
-    public RespLimits ReplyLimits { get; init; } = RespLimits.Default;
+    internal RespVersion Protocol { get; init; } = RespVersion.Resp3;
 
     /// <summary>Gets the time provider that is used to measure timeouts.</summary>
-    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+    internal TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
     /// <summary>
     /// Gets the topology name to use in logs and telemetry, or <see langword="null"/> if the node isn't part of a topology.
     /// </summary>
-    public string? TopologyName { get; init; }
+    internal string? TopologyName { get; init; }
 
     /// <summary>Gets the topology mode to report in telemetry.</summary>
-    public RedisMode? Mode { get; init; }
+    internal RedisMode? Mode { get; init; }
 
     /// <summary>
     /// Gets the handler for RESP3 push messages and RESP2 pub/sub messages (which arrive as arrays). The handler is called on the reader
     /// thread in the order that messages arrive, so it must not block. Use a channel to offload longer work.
     /// </summary>
-    public Action<RespValue>? PushHandler { get; init; }
+    internal Action<RespValue>? PushHandler { get; init; }
 
     /// <summary>
     /// Gets the callback that is invoked each time the connection is established or lost. Calls are made in order. The callback must not
     /// block or throw.
     /// </summary>
-    public Action<NodeConnection, NodeConnectionState>? StateChanged { get; init; }
+    internal Action<NodeConnection, NodeConnectionState>? StateChanged { get; init; }
 
     /// <summary>
     /// Gets the index of the database that the setup commands select, for telemetry. The OpenTelemetry conventions don't require tracking
@@ -160,4 +157,4 @@ public sealed record NodeConnectionOptions
 /// <summary>Represents the state of a node connection.</summary>
 /// <param name="IsConnected">Whether the connection is established.</param>
 /// <param name="Reason">The reason that the connection was lost, or <see langword="null"/> if it is connected.</param>
-public readonly record struct NodeConnectionState(bool IsConnected, string? Reason);
+internal readonly record struct NodeConnectionState(bool IsConnected, string? Reason);

@@ -19,10 +19,10 @@ namespace RedisLib.Locks;
 public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock = null)
 {
     /// <summary>The minimum lease duration, 100 milliseconds. A shorter lease could expire before its first renewal completes.</summary>
-    public static readonly TimeSpan MinLease = TimeSpan.FromMilliseconds(100);
+    internal static readonly TimeSpan MinLease = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The maximum lease duration, one day. If an owner crashes, its lock remains held until the lease expires.</summary>
-    public static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
+    internal static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
 
     /// <summary>The polling interval while another owner holds the lock. Each poll is a single inexpensive read.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -56,7 +56,7 @@ public sealed class RedisLocks(IRedisConnection connection, TimeProvider? clock 
     /// </summary>
     /// <param name="name">The name of the lock.</param>
     /// <param name="lease">
-    /// The time after which the lock expires if its owner crashes, between <see cref="MinLease"/> and <see cref="MaxLease"/>. The lease is
+    /// The time after which the lock expires if its owner crashes, between 100 milliseconds and one day. The lease is
     /// renewed automatically while the lock is held. Use 10 seconds or more so that the lock survives a failover.
     /// </param>
     /// <param name="wait">The maximum time to wait for the lock, or zero to try only once.</param>

@@ -8,7 +8,7 @@ namespace RedisLib.Telemetry;
 /// Defines the traces and metrics that this library emits, following the OpenTelemetry semantic conventions for database clients.
 /// </summary>
 /// <remarks>The overhead is negligible when there is no listener. Telemetry never includes keys, values, or passwords.</remarks>
-public static class RedisTelemetry
+internal static class RedisTelemetry
 {
     /// <summary>The name of the activity source. Pass it to <c>AddSource</c> to collect traces.</summary>
     public const string ActivitySourceName = "RedisLib";

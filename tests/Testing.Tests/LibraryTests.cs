@@ -9,7 +9,7 @@ public sealed class LibraryTests
     [Fact]
     public async Task A_library_connects_to_a_topology_and_follows_its_failover()
     {
-        await using var application = await TestApplication.StartAsync(app => app.AddRedisReplication("cache"));
+        await using var application = await TestApplication.StartAsync(app => app.AddRedis("cache").WithReplication());
         var cache = application.Topology("cache");
         await using var redis = await ConnectionMultiplexer.ConnectAsync(cache.ConnectionString);
         await redis.GetDatabase().StringSetAsync("order", "one book");

@@ -8,7 +8,8 @@ public sealed class ResizeTests
     [Trait("Duration", "Long")]
     public async Task A_test_can_replace_a_shard_and_read_the_warnings_of_a_resize()
     {
-        await using var app = await TestApplication.StartAsync(builder => builder.AddRedisCluster("cache").WithSpareNodes(2));
+        await using var app = await TestApplication.StartAsync(builder =>
+            builder.AddRedis("cache").WithCluster(cluster => cluster.WithSpareNodes(2)));
         var cache = app.Topology("cache");
 
         await cache.AddShardAsync();

@@ -15,7 +15,7 @@ public sealed class ShopTests(ITestOutputHelper output)
     public async Task Orders_are_taken_again_soon_after_the_death_of_the_master()
     {
         await using var shop = await TestApplication.StartAsync(app =>
-            app.AddProject<Projects.Shop>("api").WithReference(app.AddRedisSentinel("cache")), output.WriteLine);
+            app.AddProject<Projects.Shop>("api").WithReference(app.AddRedis("cache").WithSentinel()), output.WriteLine);
         using var api = shop.CreateHttpClient("api");
         var outage = await Outage.MeasureAsync(shop.Topology("cache").KillPrimaryAsync, () => api.PostAsync("/orders", content: null));
         Assert.True(outage.LongestGap < TimeSpan.FromSeconds(20), $"{outage}");

@@ -5,16 +5,11 @@ namespace Tidy.Tests;
 /// <summary>Checks the compiled types of the hosting package against the diagram at the start of <c>ARCHITECTURE.md</c>.</summary>
 public sealed partial class HostingLayerTests
 {
-    /// <summary>The dependencies on higher layers that released types force. <c>ARCHITECTURE.md</c> explains them.</summary>
+    /// <summary>The dependencies on higher layers that documented members force. <c>ARCHITECTURE.md</c> explains them.</summary>
     private static readonly (string Type, string Target)[] Exceptions =
     [
         ("RedisTopologyResource", "Hosting/Planning"),
-        ("RedisTopologyResource", "Hosting/Publishing/Publication"),
-        ("RedisTopologyResource", "Hosting/Topologies/Registration/Handles/RedisHandle"),
-        ("DrillOptions", "Hosting/Drills/Requests"),
-        ("DrillOptions", "Hosting/Drills/Judging"),
         ("DrillScenario", "Hosting/Drills/Scenarios"),
-        ("DrillReport", "Hosting/Drills/Advice"),
         ("DrillReport", "Hosting/Drills/Reports"),
     ];
 

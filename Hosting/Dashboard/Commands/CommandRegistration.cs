@@ -9,7 +9,7 @@ internal static class CommandRegistration
     /// Adds a command, unless the AppHost has added its own under that name. Exceptions and cancellations are converted to failure results
     /// with a helpful message.
     /// </summary>
-    public static void AddCommand<T>(
+    internal static void AddCommand<T>(
         this IResourceBuilder<T> resource,
         string name,
         string displayName,
@@ -27,7 +27,7 @@ internal static class CommandRegistration
     /// Adds an alias for an existing command, unless the name is already in use. The alias is available to the CLI and to tests, but is
     /// hidden in the dashboard.
     /// </summary>
-    public static void AddAlias(this IResourceBuilder<IResource> resource, string alias, string command)
+    internal static void AddAlias(this IResourceBuilder<IResource> resource, string alias, string command)
     {
         if (Find(resource.Resource, alias) is null && Find(resource.Resource, command) is { } original)
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using RedisLib;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies.Hosting.Dashboard.LivePage;
 

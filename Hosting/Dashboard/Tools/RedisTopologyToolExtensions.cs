@@ -4,6 +4,7 @@ using RedisTopologies.Hosting;
 using RedisTopologies.Hosting.Dashboard.Tools;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Publishing;
 
 namespace Aspire.Hosting;
 

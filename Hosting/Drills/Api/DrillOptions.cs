@@ -1,6 +1,3 @@
-using RedisTopologies.Hosting.Drills.Judging;
-using RedisTopologies.Hosting.Drills.Requests;
-
 namespace RedisTopologies;
 
 /// <summary>Specifies the scenarios of a drill, the traffic that it sends, its budgets, and the findings that it accepts.</summary>
@@ -210,8 +207,8 @@ public sealed class DrillOptions
         ? value
         : throw new ArgumentOutOfRangeException(nameof(value), value, "The error rate must be from 0 to 1. For 1%, specify 0.01.");
 
-    private static TimeSpan? ValidateLatency(TimeSpan? value) => value?.TotalMilliseconds < 1 || value > RequestLoop.DefaultTimeout
-        ? throw new ArgumentOutOfRangeException(nameof(value), value, $"The latency must be from 1 ms to {RequestLoop.DefaultTimeout:c}.")
+    private static TimeSpan? ValidateLatency(TimeSpan? value) => value?.TotalMilliseconds < 1 || value > DrillRequest.DefaultTimeout
+        ? throw new ArgumentOutOfRangeException(nameof(value), value, $"The latency must be from 1 ms to {DrillRequest.DefaultTimeout:c}.")
         : value;
 
     private static TimeSpan Validate(TimeSpan value) => value >= MinDuration && value <= MaxDuration

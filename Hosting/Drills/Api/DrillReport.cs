@@ -1,4 +1,3 @@
-using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Reports;
 
 namespace RedisTopologies;

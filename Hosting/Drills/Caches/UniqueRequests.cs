@@ -1,5 +1,4 @@
 using RedisTopologies.Hosting.Drills.Discovery;
-using RedisTopologies.Hosting.Drills.Requests;
 
 namespace RedisTopologies.Hosting.Drills.Caches;
 

@@ -1,5 +1,3 @@
-using RedisTopologies.Hosting.Drills.Requests;
-
 namespace RedisTopologies.Hosting.Drills.CommandLine;
 
 /// <summary>Resolves the names and paths on the command line, so that a mistake is reported before anything starts.</summary>

@@ -1,5 +1,3 @@
-using RedisTopologies.Hosting.Drills.Requests;
-
 namespace RedisTopologies.Hosting.Drills.Discovery;
 
 /// <summary>Writes discovered requests and suggestions as an <c>.http</c> file, without anything that may be secret.</summary>

@@ -33,7 +33,7 @@ internal sealed class ReportBuilder(string name, IReadOnlyList<DrillScenarioInfo
     {
         DrillResult[] results = [.. verdicts.Select(verdict => verdict.Result)];
         var (outcome, summary) = Conclude(results, abortReason);
-        var advice = ImpactAdvice.Create(judge.Timeline, results);
+        var advice = ImpactAdviceBuilder.Create(judge.Timeline, results);
         DrillCause[] causes = [.. verdicts.SelectMany(verdict => verdict.Causes).GroupBy(cause => cause.Id, Merge).Select(advice.AddTo)];
         var fixes = advice.Fixes.Where(_ => !causes.Any(cause => cause.Id == BudgetCheck.Exceeded.Id));
         string[] harms = [.. verdicts.SelectMany(verdict => verdict.Warnings).Distinct()];

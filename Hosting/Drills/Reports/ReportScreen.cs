@@ -1,4 +1,3 @@
-using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Causes;
 using RedisTopologies.Hosting.Drills.Checks;
 using RedisTopologies.Hosting.Drills.Judging;

@@ -7,9 +7,6 @@ internal sealed class RequestLoop(ITraffic traffic)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout of an HTTP request. It outlasts several consecutive Redis timeouts.</summary>
-    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
-
     /// <summary>The delay before a failed request is retried. The retries end when the next request is due.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(125);
 
@@ -22,7 +19,7 @@ internal sealed class RequestLoop(ITraffic traffic)
     public ITraffic Traffic => traffic;
 
     /// <summary>Gets the timeout, which also limits the requests that run at once.</summary>
-    public TimeSpan Timeout { get; init; } = DefaultTimeout;
+    public TimeSpan Timeout { get; init; } = DrillRequest.DefaultTimeout;
 
     public bool IsPaused { get; set; }
 

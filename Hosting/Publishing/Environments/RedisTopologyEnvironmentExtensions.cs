@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Publishing;
+
 namespace Aspire.Hosting;
 
 /// <summary>Provides extension methods for assigning topologies to compute environments.</summary>

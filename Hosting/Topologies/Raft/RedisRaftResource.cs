@@ -23,7 +23,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     : RedisTopologyResource(name, RedisMode.Raft), ICustomCommands, ICustomLiveProfile, ICustomPublishing
 {
     /// <summary>Gets the parameter that holds the generated secret that the nodes use to authenticate to each other.</summary>
-    public ParameterResource? SecretParameter { get; internal set; }
+    internal ParameterResource? SecretParameter { get; set; }
 
     internal override TopologyShape DeclaredShape { get; } = new(DataNodes: nodes + spareNodes, Sentinels: 0, Masters: 1, HasBus: true)
     {

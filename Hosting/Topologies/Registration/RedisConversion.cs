@@ -16,7 +16,8 @@ internal static class RedisConversion
         application.Resources.Remove(redis.Resource);
         var defaults = RedisDefaults.Probe(application, name);
         var topology = TopologyRegistration.Add(application, resource);
-        var handle = resource.Handle = new RedisHandle(redis, topology, defaults, isReplaced: true);
+        var handle = new RedisHandle(redis, topology, defaults, isReplaced: true);
+        resource.Link = handle;
         resource.PasswordParameter = redis.Resource.PasswordParameter;
         handle.CopySettings();
         configure?.Invoke(topology);

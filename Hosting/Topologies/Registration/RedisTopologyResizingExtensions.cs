@@ -29,6 +29,6 @@ public static class RedisTopologyResizingExtensions
             ? RedisTopologySettingsExtensions.Change(builder, settings => settings.SpareNodes = count)
             : throw new DistributedApplicationException(
                 $"{builder.Resource.Name} is a single server, so it can't have spare nodes. "
-                + "Use AddRedisReplication with no replicas instead.");
+                + "Use WithReplication(replicas: 0) instead.");
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Aspire.Hosting;
 
@@ -18,7 +19,7 @@ public static class RedisTopologySettingsExtensions
     /// whitespace or control characters.
     /// </param>
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
-    [AspireExport]
+    [AspireExport("withTopologyPassword", MethodName = "withPassword")]
     public static IResourceBuilder<T> WithPassword<T>(this IResourceBuilder<T> builder, IResourceBuilder<ParameterResource>? password)
         where T : RedisTopologyResource
     {
@@ -324,7 +325,9 @@ public static class RedisTopologySettingsExtensions
     /// <param name="section">The configuration section of the topology, such as <c>Topologies:sentinel</c>.</param>
     /// <returns>The <see cref="IResourceBuilder{T}"/> for chaining.</returns>
     /// <exception cref="DistributedApplicationException">A setting is unknown or has an invalid value.</exception>
+#pragma warning disable ASPIREEXPORT004 // Aspire.Hosting exports IConfigurationSection, but the analyzer doesn't look there.
     [AspireExport]
+#pragma warning restore ASPIREEXPORT004
     public static IResourceBuilder<T> WithConfiguration<T>(this IResourceBuilder<T> builder, IConfigurationSection section)
         where T : RedisTopologyResource
     {

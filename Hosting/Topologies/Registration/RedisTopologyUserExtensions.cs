@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Registration;
 
 namespace Aspire.Hosting;
@@ -28,7 +29,7 @@ public static class RedisTopologyUserExtensions
     /// <exception cref="DistributedApplicationException">
     /// The name is invalid or already in use, or a rule sets or removes a password.
     /// </exception>
-    [AspireExport]
+    [AspireExport("withTopologyUser", MethodName = "withUser")]
     public static IResourceBuilder<T> WithUser<T>(
         this IResourceBuilder<T> builder, string name, string rules, IResourceBuilder<ParameterResource>? password = null)
         where T : RedisTopologyResource

@@ -1,5 +1,6 @@
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Publishing;
 
 namespace RedisTopologies.Hosting.Topologies.Registration;
 

@@ -19,13 +19,13 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     : RedisTopologyResource(name, RedisMode.Sentinel), ICustomCommands, ICustomLiveProfile, ICustomPublishing
 {
     /// <summary>The name that the sentinels use for the monitored master. This matches the name in the Redis documentation.</summary>
-    public const string DefaultServiceName = "mymaster";
+    internal const string DefaultServiceName = "mymaster";
 
     /// <inheritdoc />
     public override string ServiceName => DefaultServiceName;
 
     /// <summary>Gets the number of sentinels that must agree that the master is down. This is a majority of the sentinels.</summary>
-    public int Quorum { get; } = (sentinels / 2) + 1;
+    internal int Quorum { get; } = (sentinels / 2) + 1;
 
     internal override TopologyShape DeclaredShape { get; } = new(DataNodes: 1 + replicas, sentinels, Masters: 1, HasBus: false);
 

@@ -1,6 +1,5 @@
 using System.Xml.Linq;
 using RedisTopologies;
-using RedisTopologies.Hosting.Drills.Advice;
 using RedisTopologies.Hosting.Drills.Reports;
 
 namespace Hosting.Tests.Drills;

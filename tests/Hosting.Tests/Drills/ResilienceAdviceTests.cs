@@ -130,7 +130,7 @@ public sealed class ResilienceAdviceTests
     {
         var drill = new SimulatedDrill(null, AppWithKeys("!cart:*")).Trial(SlowDuringFault);
 
-        var advice = ImpactAdvice.Create(drill.Judge.Timeline with { FailsOver = failsOver }, drill.Report.Results);
+        var advice = ImpactAdviceBuilder.Create(drill.Judge.Timeline with { FailsOver = failsOver }, drill.Report.Results);
 
         Assert.Equal(!failsOver, Assert.Single(advice.Fixes).Text.Contains("RunAsSentinel"));
     }

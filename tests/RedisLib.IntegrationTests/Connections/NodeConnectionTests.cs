@@ -183,7 +183,7 @@ public sealed class NodeConnectionTests
     [InlineData("wrong", RespVersion.Resp3, "rejected the user name or password")]
     [InlineData(null, RespVersion.Resp2, "requires a password, but none is configured")]
     [InlineData("wrong", RespVersion.Resp2, "rejected the user name or password")]
-    public async Task A_wrong_or_missing_password_is_reported_immediately(string? password, RespVersion protocol, string reason)
+    internal async Task A_wrong_or_missing_password_is_reported_immediately(string? password, RespVersion protocol, string reason)
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Password = "right" });
         await using var connection = new NodeConnection(
@@ -199,7 +199,7 @@ public sealed class NodeConnectionTests
     [Theory]
     [InlineData(RespVersion.Resp2)]
     [InlineData(RespVersion.Resp3)]
-    public async Task The_password_client_name_and_setup_commands_are_sent_on_every_connect(RespVersion protocol)
+    internal async Task The_password_client_name_and_setup_commands_are_sent_on_every_connect(RespVersion protocol)
     {
         await using var server = await RedisProcess.StartAsync(new RedisProcessOptions { Password = "secret" });
         await using var connection = await ConnectAsync(server, options => options with
@@ -258,7 +258,7 @@ public sealed class NodeConnectionTests
     [Theory]
     [InlineData(RespVersion.Resp2)]
     [InlineData(RespVersion.Resp3)]
-    public async Task Messages_of_a_subscription_go_to_the_push_handler_and_replies_to_their_callers(RespVersion protocol)
+    internal async Task Messages_of_a_subscription_go_to_the_push_handler_and_replies_to_their_callers(RespVersion protocol)
     {
         await using var server = await RedisProcess.StartAsync();
         var messages = System.Threading.Channels.Channel.CreateBounded<RespValue>(100);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisTopologies;
+using RedisTopologies.Hosting.Experiments;
 
 namespace Testing.Tests.Checks;
 

@@ -1,6 +1,7 @@
 using Aspire.Hosting.Eventing;
 using Aspire.Hosting.Lifecycle;
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing;
 
 namespace RedisTopologies.Hosting.Topologies.Registration.Handles;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Publishing;
 
 namespace RedisTopologies.Hosting.Topologies.Registration.Handles;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Publishing;
 
 // Aspire's HTTPS certificate annotation is experimental.
 #pragma warning disable ASPIRECERTIFICATES001

@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Model;
+
 namespace RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 /// <summary>Links an Aspire <see cref="RedisResource"/> to the topology that replaces it in the application model.</summary>
@@ -5,7 +7,7 @@ namespace RedisTopologies.Hosting.Topologies.Registration.Handles;
 /// The resource is removed from the model and acts as a handle for the topology. References to it resolve to the topology, and its
 /// configuration is copied to the topology, whether the calls are made before or after the conversion.
 /// </remarks>
-internal sealed class RedisHandle : IResourceAnnotation
+internal sealed class RedisHandle : IResourceAnnotation, IRedisLink
 {
     private readonly IResourceBuilder<RedisResource> _redis;
     private readonly HashSet<IResourceAnnotation> _builtIn;
@@ -32,7 +34,6 @@ internal sealed class RedisHandle : IResourceAnnotation
 
     public RedisResource Resource => _redis.Resource;
 
-    /// <summary>Gets a value indicating whether the AppHost added the resource, rather than getting it from <c>AsRedis</c>.</summary>
     public bool IsReplaced { get; }
 
     public IResourceBuilder<RedisTopologyResource> TopologyBuilder { get; }
@@ -91,5 +92,14 @@ internal sealed class RedisHandle : IResourceAnnotation
         var password = Topology.PasswordParameter;
         _redis.WithPassword(password is null ? null : _redis.ApplicationBuilder.CreateResourceBuilder(password));
         Copied = Copied with { Password = password };
+    }
+}
+
+internal static class TopologyHandle
+{
+    extension(RedisTopologyResource topology)
+    {
+        /// <summary>Gets the handle of the topology, or null if no <see cref="RedisResource"/> represents it.</summary>
+        public RedisHandle? Handle => (RedisHandle?)topology.Link;
     }
 }

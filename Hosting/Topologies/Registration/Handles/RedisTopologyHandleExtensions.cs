@@ -60,7 +60,8 @@ public static class RedisTopologyHandleExtensions
         resources.Remove(redis.Resource);
         resources.Insert(index, topology.Resource);
 
-        var handle = topology.Resource.Handle = new RedisHandle(redis, topology, RedisDefaults.Read(redis.Resource), isReplaced: false);
+        var handle = new RedisHandle(redis, topology, RedisDefaults.Read(redis.Resource), isReplaced: false);
+        topology.Resource.Link = handle;
         handle.SharePassword();
         return handle;
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using RedisTopologies;
 using RedisTopologies.Hosting.Drills.Requests;
 using RedisTopologies.Hosting.Drills.Requests.HttpFiles;
 

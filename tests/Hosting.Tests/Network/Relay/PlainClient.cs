@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisLib.Connections;
+using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Hosting.Tests.Network.Relay;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Aspire.Hosting.Docker;
 using RedisLib;
+using RedisTopologies.Hosting.Publishing;
 
 namespace Hosting.Tests.Publishing.Environments;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace Hosting.Tests.Topologies.Registration.Handles;
 

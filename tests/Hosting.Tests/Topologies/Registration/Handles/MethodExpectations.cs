@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Publishing;
 using Any = Aspire.Hosting.ApplicationModel.IResourceBuilder<Aspire.Hosting.ApplicationModel.IResource>;
 
 // The table includes experimental and obsolete methods.

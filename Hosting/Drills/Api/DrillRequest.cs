@@ -1,8 +1,6 @@
-using System.Text;
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Drills.Requests.HttpFiles;
 
-namespace RedisTopologies.Hosting.Drills.Requests;
+namespace RedisTopologies;
 
 /// <summary>Specifies a request or a file of requests that the user has listed.</summary>
 /// <param name="Resource">The name of the resource that receives the requests, or null to infer it.</param>
@@ -22,6 +20,9 @@ internal sealed partial record DrillRequest(string Method, string Target)
 
     /// <summary>The text in the <see cref="Body"/> that stands for the next of the <see cref="Files"/>.</summary>
     public const string FileMarker = "\0file\0";
+
+    /// <summary>The timeout of an HTTP request. It outlasts several consecutive Redis timeouts.</summary>
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
@@ -66,51 +67,6 @@ internal sealed partial record DrillRequest(string Method, string Target)
     public string? GetHeader(string name) => Headers.FirstOrDefault(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value;
 
     public bool HasHeader(string name, string prefix) => GetHeader(name)?.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) == true;
-
-    /// <summary>Returns the request with the values that a function provides for its variables.</summary>
-    public DrillRequest Fill(Func<Placeholder, string?> getValue) => this with
-    {
-        Template = Template ?? Target,
-        Target = Placeholder.Fill(Target, getValue),
-        Headers = [.. Headers.Select(header => KeyValuePair.Create(header.Key, Placeholder.Fill(header.Value, getValue)))],
-        Body = Body is null ? null : Placeholder.Fill(Body, getValue),
-    };
-
-    /// <summary>Creates a message, with new values for variables such as <c>{{$guid}}</c>.</summary>
-    public HttpRequestMessage CreateMessage(string origin, TimeProvider time) =>
-        Fill(new SystemVariables(time).GetValue).CreateMessage(origin);
-
-    /// <summary>Creates a message without replacing variables.</summary>
-    public HttpRequestMessage CreateMessage(string origin)
-    {
-        var body = Body?.Split(FileMarker)
-            .SelectMany((text, index) => Encoding.UTF8.GetBytes(text).Concat(Files.ElementAtOrDefault(index) ?? []));
-
-        // The slash ends the host, so no target can change it.
-        var message = new HttpRequestMessage(new HttpMethod(Method), Target.StartsWith('/') ? origin + Target : $"{origin}/{Target}")
-        {
-            Content = body is null ? null : new ByteArrayContent([.. body]),
-            Headers = { ConnectionClose = !KeepsAlive },
-        };
-        foreach (var (name, text) in Headers.Where(header => !header.Key.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
-        {
-            var value = text.ReplaceLineEndings(" ").Trim();
-            value = name.Equals("Authorization", StringComparison.OrdinalIgnoreCase) ? EncodeBasic(value) : value;
-            if (!message.Headers.TryAddWithoutValidation(name, value))
-            {
-                message.Content?.Headers.TryAddWithoutValidation(name, value);
-            }
-        }
-
-        return message;
-    }
-
-    /// <summary>Encodes <c>Basic user password</c> and <c>Basic user:password</c>, and returns any other value unchanged.</summary>
-    private static string EncodeBasic(string value) =>
-        value.Split(' ', 2, StringSplitOptions.TrimEntries) is [var scheme, var credentials]
-        && scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && credentials.Split([' ', ':'], 2) is [var user, var password]
-            ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password.TrimStart()}"))}"
-            : value;
 
     private static string GetAdvice(string text) => RewrittenPath.Match(text) is { Success: true, Groups: var parts }
         ? "Git Bash rewrites an argument that starts with a slash to a Windows path. Put the method first, as in "

@@ -1,4 +1,4 @@
-namespace RedisTopologies.Hosting.Drills.Judging;
+namespace RedisTopologies;
 
 /// <summary>Selects results that are reported, but don't fail a drill.</summary>
 /// <param name="Resource">The name of the resource.</param>

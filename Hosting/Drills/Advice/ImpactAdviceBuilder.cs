@@ -3,18 +3,14 @@ using RedisTopologies.Hosting.Drills.Timeline;
 
 namespace RedisTopologies.Hosting.Drills.Advice;
 
-/// <summary>Describes what each affected request waited for, and how to reduce the impact.</summary>
-/// <param name="Requests">A sentence for each affected request, starting with the worst.</param>
-/// <param name="Fixes">The fix for each app that has one. The app to change can be one that the affected app calls.</param>
-internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyList<AppFix> Fixes)
+/// <summary>Derives the <see cref="ImpactAdvice"/> of a drill from its timeline and results.</summary>
+internal static class ImpactAdviceBuilder
 {
     /// <summary>
     /// The longest time that the resilience package is expected to need to replace an unresponsive connection. The package might not help
     /// an app that already recovers faster.
     /// </summary>
     private const int MaxSilenceSeconds = 15;
-
-    public static ImpactAdvice None { get; } = new([], []);
 
     public static ImpactAdvice Create(DrillTimeline timeline, IEnumerable<DrillResult> allResults)
     {
@@ -50,13 +46,14 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
     }
 
     /// <summary>Returns the cause of an exceeded budget with the fixes as its advice. Any other cause is returned unchanged.</summary>
-    public DrillCause AddTo(DrillCause cause) => cause.Id != BudgetCheck.Exceeded.Id || Fixes.Count == 0 ? cause : cause with
-    {
-        Advice = string.Join(' ', Fixes.Select(fix => fix.Text)),
-        Code = Fixes.Where(fix => fix.Code is not null).ToList() is [_, ..] all
-            ? string.Join("\n\n", all.Select(fix => $"// In {fix.App}:\n{fix.Code}"))
-            : null,
-    };
+    public static DrillCause AddTo(this ImpactAdvice advice, DrillCause cause) =>
+        cause.Id != BudgetCheck.Exceeded.Id || advice.Fixes.Count == 0 ? cause : cause with
+        {
+            Advice = string.Join(' ', advice.Fixes.Select(fix => fix.Text)),
+            Code = advice.Fixes.Where(fix => fix.Code is not null).ToList() is [_, ..] all
+                ? string.Join("\n\n", all.Select(fix => $"// In {fix.App}:\n{fix.Code}"))
+                : null,
+        };
 
     /// <summary>Determines whether a result has no finding other than an exceeded budget. Other findings have their own fixes.</summary>
     private static bool IsDueToFault(DrillResult result) => result.Findings.All(finding => finding.Cause == BudgetCheck.Exceeded.Id);
@@ -82,26 +79,4 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
                 + (Waits.Count > 0 ? $", waiting for {libraries}." : ".");
         }
     }
-}
-
-/// <summary>Describes how to reduce the impact of faults in one app.</summary>
-/// <param name="App">The name of the app.</param>
-/// <param name="Steps">Sentences that say how to apply the code and what to confirm first. It's empty if there is no code.</param>
-/// <param name="Code">The code to paste, or null if no code helps.</param>
-/// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
-internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
-{
-    /// <summary>Gets a paragraph for each prefix that only the user can judge. Each ends with a blank line and its code.</summary>
-    public IReadOnlyList<string> Candidates { get; init; } = [];
-
-    public bool HasCode => Code is not null || Candidates.Count > 0;
-
-    /// <summary>Gets the steps, the candidates, and the limits, each on one line.</summary>
-    public IEnumerable<string> Sentences => [.. Steps, .. Candidates.Select(text => text.Replace("\n\n", " ")), .. Limits];
-
-    public string Text => string.Join(' ', Sentences.Prepend($"In {App}:"));
-
-    /// <summary>Gets the steps with a blank line and the code, if there is any, followed by each candidate and limit.</summary>
-    public IEnumerable<string> Paragraphs => (Code is null ? Candidates : Candidates.Prepend($"{string.Join(' ', Steps)}\n\n{Code}"))
-        .Concat(Limits).Select(text => $"In {App}: {text}");
 }
