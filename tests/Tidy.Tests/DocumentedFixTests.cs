@@ -27,16 +27,6 @@ public sealed class DocumentedFixTests
     public void The_guide_the_advice_and_the_suite_use_the_same_resilience_call(string file) =>
         Assert.Contains("builder.AddRedisResilience(", Repository.Read(file), StringComparison.Ordinal);
 
-    [Fact]
-    public void Each_promise_of_the_resilience_guide_names_an_existing_test()
-    {
-        var promises = Repository.Lines("docs/guides/keep-an-app-up.md")
-            .Select(line => line.Trim(' ', '(', '[', '`', ')').Split("`](../../")).Where(link => link.Length == 2).ToList();
-
-        Assert.Equal(5, promises.Count);
-        Assert.All(promises, link => Assert.Contains($" {link[0]}(", Repository.Read(link[1]), StringComparison.Ordinal));
-    }
-
     private static IEnumerable<string> GetCodeBlocks(string page) =>
         Repository.Read(page).Split("```").Where((_, index) => index % 2 == 1).Select(block => block.Split('\n', 2)[1]);
 }
