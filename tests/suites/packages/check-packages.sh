@@ -182,7 +182,7 @@ CODE
     code_of Testing/README.md 'AddProject<Projects.Shop>' | sed -e "$adapt" \
       -e 's|"/orders"|"/orders/7?item=pen"|' \
       -e 's|"cache"|"orders"|' \
-      -e 's|\.WithReference(.*"))|&.WithReference(app.AddRedisServer("visits")).WithReference(app.AddRedisServer("cache"))|'
+      -e 's|\.WithSentinel())|&.WithReference(app.AddRedisServer("visits")).WithReference(app.AddRedisServer("cache"))|'
     printf '}\n}\n'
   } >"$folder/Shop.Tests/ShopTests.cs"
   (cd "$folder" && dotnet new sln --name Shop && dotnet sln add Shop AppHost Shop.Tests) >/dev/null
