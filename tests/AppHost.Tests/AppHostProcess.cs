@@ -6,7 +6,7 @@ using TestServers;
 
 namespace AppHost.Tests;
 
-/// <summary>Runs the whole application with <c>./run</c>, as a user would, on free ports.</summary>
+/// <summary>Runs the whole application on free ports.</summary>
 /// <remarks>
 /// Every child process inherits a marker environment variable so that leftover processes can be found. Redis overwrites its environment
 /// with its process title, so Redis servers are identified by their working directory instead.
@@ -65,10 +65,21 @@ public sealed partial class AppHostProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the application without waiting for it to be ready.</summary>
-    public static AppHostProcess Begin(params string[] arguments) => Begin(FreePorts.Next(), FreePorts.Next(), arguments);
+    /// <summary>Starts the application as <c>./run</c> does after its build, without waiting for it to be ready.</summary>
+    public static AppHostProcess Begin(params string[] arguments)
+    {
+        var apiPort = FreePorts.Next();
+        var directory = Path.Combine(RepositoryRoot, "AppHost");
+        var build = new DirectoryInfo(AppContext.BaseDirectory);
+        string[] command =
+        [
+            $"--chdir={directory}", "DOTNET_ENVIRONMENT=Development", "ASPIRE_ALLOW_UNSECURED_TRANSPORT=true",
+            "dotnet", Path.Combine("bin", build.Parent!.Name, build.Name, "AppHost.dll"), $"--ApiPort={apiPort}", .. arguments,
+        ];
+        return Begin("env", command, FreePorts.Next(), apiPort);
+    }
 
-    /// <inheritdoc cref="Begin(string[])"/>
+    /// <summary>Starts the application with <c>./run</c>, without waiting for it to be ready.</summary>
     public static AppHostProcess Begin(int dashboardPort, int apiPort, params string[] arguments) =>
         Begin(Path.Combine(RepositoryRoot, "run"), [$"--ApiPort={apiPort}", .. arguments], dashboardPort, apiPort);
 

@@ -21,6 +21,9 @@ public sealed class ContextOverloadTests
 
         Assert.Equal(("stored", "loaded"), (await LoadAsync("item:1"), await LoadAsync("item:2")));
 
+        // Closing a connection to a paused server would take the whole syncTimeout.
+        redis.Resume();
+
         Task<string> LoadAsync(string key) =>
             cache.GetOrCreateAsync(key, (_, _) => ValueTask.FromResult("loaded")).AsTask().WaitAsync(CacheApp.Patient);
     }
