@@ -19,7 +19,7 @@ public sealed class ShutdownTests
 
     [Theory]
     [InlineData(Signals.HangUp)]
-    [InlineData(Signals.Kill)]
+    [NightlyData(Signals.Kill)]
     public async Task A_signal_stops_every_process_and_leaves_no_directories(int signal)
     {
         var foldersBefore = GetTempDirectories();

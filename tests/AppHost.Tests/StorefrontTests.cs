@@ -11,7 +11,7 @@ public sealed class StorefrontTests
     private static readonly TimeSpan SpanTimeout = TimeSpan.FromSeconds(40);
 
     [Theory]
-    [InlineData(false)]
+    [NightlyData(false)]
     [InlineData(true)]
     public async Task Only_requests_start_traces_and_failures_log_no_keys(bool isResilient)
     {

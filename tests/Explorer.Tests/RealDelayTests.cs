@@ -120,7 +120,7 @@ public sealed class RealDelayTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [NightlyData(true)]
     public Task A_wait_can_end_before_its_real_timeout(bool usesDelay) => Explore.ExpectAsync(
         ExplorationOutcome.Failed,
         async run =>

@@ -36,10 +36,10 @@ public sealed class ReductionTests
     ];
 
     [Theory]
-    [InlineData(ExplorerFaults.None, 24, false)]
+    [NightlyData(ExplorerFaults.None, 24, false)]
     [InlineData(ExplorerFaults.All, 3, false)]
     [InlineData(ExplorerFaults.None, 12, true)]
-    [InlineData(ExplorerFaults.All, 2, true)]
+    [NightlyData(ExplorerFaults.All, 2, true)]
     public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs, bool shares)
     {
         for (var seed = 0; seed < programs; seed++)

@@ -47,6 +47,7 @@ public sealed class VerdictTests
     [InlineData("random", ExplorationOutcome.NotDeterministic, "instead of")]
     [InlineData("always throws", ExplorationOutcome.Incomplete, "Actor B never succeeded")]
     [InlineData("separate keys", ExplorationOutcome.NoSharedState, "Actors A and B used no key")]
+    [Trait("Duration", "Long")]
     public async Task A_search_that_proves_nothing_throws_unless_that_is_allowed(string flaw, ExplorationOutcome outcome, string text)
     {
         var runs = 0;

@@ -27,11 +27,11 @@ public sealed class CorrectLibraryTests
 
     [Theory]
     [InlineData("RedLock")]
-    [InlineData("RedLock with retries")]
+    [NightlyData("RedLock with retries")]
     [InlineData("lock")]
-    [InlineData("semaphore")]
-    [InlineData("reader and writer")]
-    [InlineData("concurrency limiter")]
+    [NightlyData("semaphore")]
+    [NightlyData("reader and writer")]
+    [NightlyData("concurrency limiter")]
     public Task A_lock_has_one_holder(string kind) => RedisExplorer.ExploreAsync(async run =>
     {
         var (a, b, holders) = (await run.ConnectAsync(), await run.ConnectAsync(), 0);

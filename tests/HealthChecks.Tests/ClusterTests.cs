@@ -8,6 +8,7 @@ namespace HealthChecks.Tests;
 public sealed class ClusterTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_app_is_healthy_exactly_while_the_primary_of_every_shard_responds()
     {
         // With this setting, the surviving nodes report a working cluster even when a shard is down.

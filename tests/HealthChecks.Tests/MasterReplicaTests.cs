@@ -7,6 +7,7 @@ namespace HealthChecks.Tests;
 public sealed class MasterReplicaTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_app_is_healthy_exactly_while_a_primary_responds()
     {
         await using var servers = await MasterReplicaServers.StartAsync();

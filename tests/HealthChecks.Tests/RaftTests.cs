@@ -6,6 +6,7 @@ namespace HealthChecks.Tests;
 public sealed class RaftTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_app_is_healthy_exactly_while_the_group_has_a_leader()
     {
         await using var group = await RaftGroupServers.FormAsync();

@@ -80,7 +80,7 @@ internal sealed class RaftNodeContainerFactAttribute : FactAttribute
     public RaftNodeContainerFactAttribute() => Skip = ContainerEngine.RaftNodeSkipReason;
 }
 
-/// <summary>Marks a test that also needs the Node.js image, which <c>./test --desktop</c> builds.</summary>
+/// <summary>Marks a test that also needs the Node.js image, which <c>./test --suite=desktop</c> builds.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class NodeContainerTheoryAttribute : TheoryAttribute
 {

@@ -49,6 +49,7 @@ public sealed class LinearizabilityTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Duration", "Long")]
     public void A_lock_with_two_owners_is_detected_among_thousands_of_operations(int seed)
     {
         var history = LockHistory(new Random(seed), operations: 4000);

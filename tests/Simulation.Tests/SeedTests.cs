@@ -21,6 +21,7 @@ public sealed class SeedTests
     public void All_invariants_hold_for_many_more_seeds(int firstSeed) => RunSeeds(firstSeed);
 
     [Fact]
+    [Trait("Duration", "Long")]
     public void A_stale_read_from_a_near_cache_is_detected()
     {
         var runs = new SeedRunner(first: 0, SeedsPerTest) { Mutant = () => new Mutant { ClientDefect = ClientDefect.KeepsEntries } };
@@ -31,6 +32,7 @@ public sealed class SeedTests
     [Theory]
     [InlineData(3)]
     [InlineData(8)]
+    [Trait("Duration", "Long")]
     public void The_same_seed_produces_the_same_trace(int seed) => Assert.Equal(GetTrace(seed), GetTrace(seed));
 
     private static void RunSeeds(int firstSeed)

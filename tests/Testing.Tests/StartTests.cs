@@ -32,6 +32,7 @@ public sealed class StartTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_service_that_crashes_after_it_became_healthy_ends_the_wait_for_the_others()
     {
         var failure = await Assert.ThrowsAsync<DistributedApplicationException>(() => TestApplication.StartAsync(app =>

@@ -11,9 +11,9 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     private const string Key = "foo";
 
     [Theory]
-    [InlineData("sentinel", "replica")]
+    [NightlyData("sentinel", "replica")]
     [InlineData("cluster", "replica")]
-    [InlineData("raft", "follower")]
+    [NightlyData("raft", "follower")]
     [Trait("Duration", "Long")]
     public async Task A_killed_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
     {
@@ -32,8 +32,8 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Theory]
-    [InlineData("sentinel", "replica")]
-    [InlineData("cluster", "replica")]
+    [NightlyData("sentinel", "replica")]
+    [NightlyData("cluster", "replica")]
     [InlineData("raft", "follower")]
     [Trait("Duration", "Long")]
     public async Task A_paused_master_is_replaced_and_rejoins_after_recovery(string name, string roleAfterwards)
@@ -107,10 +107,10 @@ public sealed class TopologyTests(SharedTopologies shared) : IClassFixture<Share
     }
 
     [Theory]
-    [InlineData("replication")]
+    [NightlyData("replication")]
     [InlineData("sentinel")]
-    [InlineData("cluster")]
-    [InlineData("raft")]
+    [NightlyData("cluster")]
+    [NightlyData("raft")]
     [Trait("Duration", "Long")]
     public async Task A_topology_recovers_its_data_after_all_nodes_are_stopped(string name)
     {

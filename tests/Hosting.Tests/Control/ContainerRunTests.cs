@@ -11,8 +11,8 @@ namespace Hosting.Tests.Control;
 public sealed class ContainerRunTests
 {
     [ContainerTheory]
-    [InlineData(RedisMode.MasterReplica)]
-    [InlineData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.MasterReplica)]
+    [NightlyData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
     public async Task A_container_topology_is_reachable_at_the_loopback_address_of_the_host_and_of_its_nodes(RedisMode mode)
     {
@@ -72,7 +72,7 @@ public sealed class ContainerRunTests
 
     [ContainerTheory]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Cluster)]
     public async Task A_killed_master_container_is_recreated_as_a_replica(RedisMode mode)
     {
         await using var application = await StartAsync(mode);

@@ -17,7 +17,7 @@ public sealed class PrimaryRecoveryTests
     private const string Primary = "cache-1";
 
     [Theory]
-    [InlineData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
     public async Task A_stale_replica_that_starts_first_waits_for_the_primary(RedisMode mode)
     {
@@ -39,7 +39,7 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Theory]
-    [InlineData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.Sentinel)]
     [InlineData(RedisMode.Cluster)]
     public async Task An_operator_can_promote_a_stale_replica(RedisMode mode)
     {
@@ -63,7 +63,7 @@ public sealed class PrimaryRecoveryTests
 
     [Theory]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Cluster)]
     public async Task A_stopping_primary_hands_over_or_else_keeps_its_lagging_replica_from_being_promoted(RedisMode mode)
     {
         await using var application = await StartAsync(mode, topology => topology.WithRedisConfiguration("shutdown-timeout", "0"));
@@ -84,9 +84,9 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Theory]
-    [InlineData(RedisMode.MasterReplica)]
+    [NightlyData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Cluster)]
     public async Task A_primary_that_restarts_without_its_data_does_not_empty_its_replica(RedisMode mode)
     {
         var never = TimeSpan.FromMinutes(1);

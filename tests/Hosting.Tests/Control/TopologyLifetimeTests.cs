@@ -66,6 +66,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_persistent_cluster_starts_after_a_port_conflict_interrupted_its_first_start()
     {
         var firstPort = FindFreePorts(12);
@@ -97,8 +98,8 @@ public sealed class TopologyLifetimeTests : IDisposable
 
     [Theory]
     [InlineData("new", "cache-1")]
-    [InlineData(null, "cache-1")]
-    [InlineData(null, "cache-1", "cache-2")]
+    [NightlyData(null, "cache-1")]
+    [NightlyData(null, "cache-1", "cache-2")]
     public async Task A_master_that_the_sentinels_chose_keeps_its_data_if_the_state_file_missed_the_failover(
         string? value, params string[] current)
     {
@@ -133,8 +134,8 @@ public sealed class TopologyLifetimeTests : IDisposable
 
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
-    [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.Cluster)]
     public async Task No_key_is_lost_when_everything_is_killed_and_the_masters_directory_is_gone(RedisMode mode)
     {
         await using (var first = await StartPersistentAsync(builder => TestTopologies.Add(builder, mode)))

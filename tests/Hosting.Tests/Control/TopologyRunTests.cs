@@ -62,7 +62,8 @@ public sealed class TopologyRunTests
 
     [Theory]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Cluster)]
+    [Trait("Duration", "Long")]
     public async Task A_killed_master_is_replaced_and_comes_back_as_a_replica(RedisMode mode)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
@@ -70,6 +71,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_restarted_replica_follows_the_current_master()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
@@ -114,6 +116,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_paused_node_is_unresponsive_until_it_is_resumed()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
@@ -134,6 +137,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_topology_whose_nodes_are_all_stopped_is_stopped_and_can_be_started()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.Sentinel));
@@ -148,6 +152,7 @@ public sealed class TopologyRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_killed_node_keeps_its_URL_and_is_shown_as_unresponsive()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));

@@ -10,7 +10,7 @@ public sealed class DrillAdviceTests
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData("distributed", "IDistributedCache")]
+    [NightlyData("distributed", "IDistributedCache")]
     [InlineData("hybrid", "HybridCache")]
     public async Task Only_the_products_are_suggested_and_the_suggested_code_keeps_them_up(string argument, string library)
     {

@@ -59,7 +59,7 @@ public sealed class DrillCommandTests
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task The_command_succeeds_only_if_there_was_something_to_watch()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api"));

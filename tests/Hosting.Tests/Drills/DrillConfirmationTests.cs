@@ -59,6 +59,7 @@ public sealed class DrillConfirmationTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_test_without_traffic_needs_a_confirmation_if_the_apps_are_idle()
     {
         await using var application = await DrilledApplication.StartAsync(

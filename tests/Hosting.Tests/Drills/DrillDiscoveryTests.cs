@@ -43,9 +43,9 @@ public sealed class DrillDiscoveryTests
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData("cold", "discover=true", "reached Redis only once: GET /products/1")]
-    [InlineData("cold", "requests=/products/1", "reached Redis only once: GET /products/1")]
-    [InlineData("cold", "requests=/", "doesn't reach Redis: GET /")]
+    [NightlyData("cold", "discover=true", "reached Redis only once: GET /products/1")]
+    [NightlyData("cold", "requests=/products/1", "reached Redis only once: GET /products/1")]
+    [NightlyData("cold", "requests=/", "doesn't reach Redis: GET /")]
     [InlineData("fails-once", "discover=true", "reached Redis only once: GET /products/1")]
     public async Task A_request_is_attributed_although_it_fails_once_and_fills_a_memory_tier(string app, string argument, string coverage)
     {
@@ -59,7 +59,7 @@ public sealed class DrillDiscoveryTests
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task The_confirmation_or_the_advice_gets_past_HybridCache_and_keeps_the_original_keys()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.ApplicationBuilder

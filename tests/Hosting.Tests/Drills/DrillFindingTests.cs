@@ -51,6 +51,7 @@ public sealed class DrillFindingTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Publishing_to_a_demoted_primary_is_a_finding_that_both_fixes_remove()
     {
         await using var application = await DrilledApplication.StartAsync(cache =>

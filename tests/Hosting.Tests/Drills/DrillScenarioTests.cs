@@ -57,6 +57,7 @@ public sealed class DrillScenarioTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task A_cluster_survives_a_crash_and_the_replacement_of_a_node() => AssertRedisLibPassesAsync(
         skipped: [],
         builder => TestTopologies.Add(builder, RedisMode.Cluster).WithSpareNodes(1).WithDrill(drill =>

@@ -7,6 +7,7 @@ namespace Hosting.Tests.Drills;
 public sealed class DrillSetupTests
 {
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_that_references_an_Azure_resource_is_drilled_and_its_findings_mention_the_debugger()
     {
         await using var application = await DrilledApplication.StartAsync(cache =>

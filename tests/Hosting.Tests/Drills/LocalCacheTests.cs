@@ -15,7 +15,7 @@ public sealed class LocalCacheTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("hybrid")]
-    [InlineData("fusion")]
+    [NightlyData("fusion")]
     public async Task Reads_reach_Redis_until_the_switch_is_disposed_and_a_cache_without_Redis_keeps_its_entries(string library)
     {
         IResource[] apps = [];

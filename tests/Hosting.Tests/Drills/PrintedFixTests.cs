@@ -23,6 +23,7 @@ public sealed class PrintedFixTests
 
     // The cases of a test run concurrently, because they mostly wait.
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task Writes_resume_if_the_address_moves_late() => Task.WhenAll(
         DemoteAsync(lateSeconds: 1),
         DemoteAsync(lateSeconds: 6),
@@ -33,7 +34,7 @@ public sealed class PrintedFixTests
         DemoteAsync(lateSeconds: 3, startsLate: true));
 
     [Theory]
-    [InlineData(Restricted)]
+    [NightlyData(Restricted)]
     [InlineData($"{Restricted},protocol=resp3")]
     public async Task A_client_that_only_publishes_moves_to_the_new_primary(string options)
     {

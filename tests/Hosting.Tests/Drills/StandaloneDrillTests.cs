@@ -54,9 +54,9 @@ public sealed class StandaloneDrillTests : IDisposable
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("echo $ConnectionStrings__cache; exit 4", "password=***")]
-    [InlineData("true", "--jobs worker")]
-    [InlineData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
-    [InlineData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
+    [NightlyData("true", "--jobs worker")]
+    [NightlyData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
+    [NightlyData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
     public async Task An_app_that_crashes_before_the_first_fault_exits_with_3(string worker, string reason) =>
         Message.Names(await RunAsync(3, $"--drill {ShortDrill}", worker), "worker exited", reason);
 
@@ -70,7 +70,7 @@ public sealed class StandaloneDrillTests : IDisposable
 
     /// <summary>The script starts a child process during shutdown. If the child survives, its file lock makes the restart fail.</summary>
     [Fact]
-    [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_child_that_starts_while_its_app_is_stopping_is_killed_before_the_restart()
     {
         const string worker = """

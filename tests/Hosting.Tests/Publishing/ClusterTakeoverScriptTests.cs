@@ -22,6 +22,7 @@ public sealed class ClusterTakeoverScriptTests
     [InlineData(RemoveSlots, false)]
     [InlineData(RequestPromotion, true)]
     [InlineData($"{RequestPromotion}; {Reassign}", false)]
+    [Trait("Duration", "Long")]
     public async Task A_replica_forces_a_failover_only_if_it_still_follows_the_same_owner_of_slots(string duringSurvey, bool isForced)
     {
         await using var servers = await ClusterServers.StartAsync();
@@ -42,6 +43,7 @@ public sealed class ClusterTakeoverScriptTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Duration", "Long")]
     public async Task A_promoted_replica_gets_a_higher_epoch_than_a_master_that_had_the_same_one(bool isPublished)
     {
         await using var servers = await ClusterServers.StartAsync();

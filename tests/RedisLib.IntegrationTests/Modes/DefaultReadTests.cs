@@ -23,6 +23,7 @@ public sealed class DefaultReadTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public async Task Without_a_master_a_replica_serves_reads_only_on_request(bool hasNearCache)
     {
         await using var topology = await FormedTopology.CreateAsync(RedisMode.MasterReplica);

@@ -24,6 +24,7 @@ public sealed class PausedMasterTests
     [Theory]
     [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
+    [Trait("Duration", "Long")]
     public Task A_write_acknowledged_by_a_replaced_master_is_not_reported_as_successful(RedisMode mode) => CheckAsync(mode, resumes: true);
 
     /// <summary>Writes to a master that is paused while another server replaces it.</summary>

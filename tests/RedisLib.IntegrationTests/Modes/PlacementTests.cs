@@ -45,6 +45,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_cluster_shard_in_one_zone_is_reported()
     {
         // The first three nodes become the masters. The two nodes in zone y can be the replicas of only two of them.

@@ -45,6 +45,7 @@ public sealed class PlannedFailoverTests
     /// </remarks>
     [Theory]
     [MemberData(nameof(Modes))]
+    [Trait("Duration", "Long")]
     public async Task A_manual_failover_leaves_no_write_with_an_unknown_outcome(RedisMode mode)
     {
         await using var topology = await FormedTopology.CreateAsync(mode);

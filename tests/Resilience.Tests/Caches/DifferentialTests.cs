@@ -12,6 +12,7 @@ public sealed class DifferentialTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public Task Undeclared_keys_behave_as_they_do_without_the_package(bool declaresOthers) =>
         Task.WhenAll(Enumerable.Range(1, 3).Select(seed => Task.Run(() => RunAsync(seed + (declaresOthers ? 100 : 0), declaresOthers))));
 

@@ -10,6 +10,7 @@ public sealed class ProgressTests
     [Theory]
     [InlineData(1, 8_000_000)]
     [InlineData(400, 20_000)]
+    [Trait("Duration", "Long")]
     public async Task Replies_that_keep_arriving_are_not_a_fault(int reads, int bytes)
     {
         await using var redis = await RedisProcess.StartAsync();
@@ -32,6 +33,7 @@ public sealed class ProgressTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public async Task Replies_from_another_server_do_not_prolong_a_fill_for_a_lost_primary(bool isReplaced)
     {
         await using var primary = await RedisProcess.StartAsync();
@@ -51,6 +53,7 @@ public sealed class ProgressTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task One_frozen_shard_does_not_bypass_the_others()
     {
         await using var servers = await ClusterServers.StartAsync(

@@ -37,6 +37,7 @@ public sealed class DemotionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Connections_recover_and_no_command_is_repeated()
     {
         await using var server = await RedisProcess.StartAsync();

@@ -59,6 +59,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Connections_that_are_accepted_but_never_answered_fail_fast()
     {
         await using var server = await RedisProcess.StartAsync();

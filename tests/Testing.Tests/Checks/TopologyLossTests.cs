@@ -67,6 +67,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_fault_without_a_duration_waits_for_a_late_failover_and_a_check_without_a_failover_warns()
     {
         // Detection takes longer than the default 5 seconds, and leaves almost none of the brief fault for an election.
@@ -93,6 +94,7 @@ public sealed class TopologyLossTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_on_a_Raft_group_keeps_every_order_that_it_confirmed()
     {
         await using var shop = await TestApplication.StartAsync(app =>

@@ -23,6 +23,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     public async Task DisposeAsync() => await _list.DisposeAsync();
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_partitioned_master_loses_writes_and_the_failure_names_them()
     {
         var master = await shared.Cache.PrimaryAsync();

@@ -39,6 +39,7 @@ public sealed class UnreplicatedOrderTests(SampleTopologies topologies, ITestOut
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task The_same_bug_is_caught_through_the_HTTP_API_of_an_app()
     {
         var failure = await Assert.ThrowsAsync<FaultCheckException>(CheckShopAsync);

@@ -15,6 +15,7 @@ public sealed class ResizeRunTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_lone_master_gains_a_replica_hands_over_to_it_and_rejoins_without_its_old_data()
     {
         await using var application = await TestApplication.StartAsync(
@@ -149,9 +150,9 @@ public sealed class ResizeRunTests : IDisposable
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData(RedisMode.MasterReplica)]
+    [NightlyData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Cluster)]
-    [InlineData(RedisMode.Raft)]
+    [NightlyData(RedisMode.Raft)]
     public async Task Changing_the_counts_of_a_persistent_topology_resizes_it_at_the_next_start(RedisMode mode)
     {
         Task<TestApplication> StartAsync(int size) => TestApplication.StartAsync(builder => (mode switch

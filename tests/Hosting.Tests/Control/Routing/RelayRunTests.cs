@@ -16,8 +16,8 @@ public sealed class RelayRunTests
 
     [Theory]
     [InlineData(RedisMode.MasterReplica, true)]
-    [InlineData(RedisMode.Sentinel, false)]
-    [InlineData(RedisMode.Raft, false)]
+    [NightlyData(RedisMode.Sentinel, false)]
+    [NightlyData(RedisMode.Raft, false)]
     [Trait("Duration", "Long")]
     public async Task A_plain_client_gets_no_error_reply_and_no_duplicate_write_in_a_planned_failover(RedisMode mode, bool tls)
     {
@@ -44,8 +44,8 @@ public sealed class RelayRunTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(RedisMode.Sentinel, CommandNames.Kill)]
-    [InlineData(RedisMode.Sentinel, CommandNames.Pause)]
-    [InlineData(RedisMode.Raft, CommandNames.Kill)]
+    [NightlyData(RedisMode.Sentinel, CommandNames.Pause)]
+    [NightlyData(RedisMode.Raft, CommandNames.Kill)]
     [InlineData(RedisMode.Raft, CommandNames.Pause)]
     public async Task A_plain_client_reaches_the_new_primary_after_the_old_one_fails(RedisMode mode, string fault)
     {
@@ -76,7 +76,7 @@ public sealed class RelayRunTests
 
     [Theory]
     [InlineData(CommandNames.Kill)]
-    [InlineData(CommandNames.Pause)]
+    [NightlyData(CommandNames.Pause)]
     [Trait("Duration", "Long")]
     public async Task A_request_is_discarded_if_its_client_gives_up_while_there_is_no_primary(string fault)
     {
@@ -94,6 +94,7 @@ public sealed class RelayRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_client_reaches_a_primary_that_rejects_the_relay()
     {
         await using var application = await StartWithoutPasswordAsync();
@@ -124,7 +125,7 @@ public sealed class RelayRunTests
     [ContainerTheory]
     [Trait("Needs", "Containers")]
     [InlineData(RedisRuntime.Container)]
-    [InlineData(RedisRuntime.Process)]
+    [NightlyData(RedisRuntime.Process)]
     public async Task An_app_in_a_container_reaches_the_primary(RedisRuntime runtime)
     {
         await using var application = await TestApplication.BeginAsync(builder =>

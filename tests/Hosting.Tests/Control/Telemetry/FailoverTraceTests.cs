@@ -13,10 +13,10 @@ namespace Hosting.Tests.Control.Telemetry;
 public sealed class FailoverTraceTests
 {
     [Theory]
-    [InlineData(RedisMode.MasterReplica, "waiting for an operator")]
+    [NightlyData(RedisMode.MasterReplica, "waiting for an operator")]
     [InlineData(RedisMode.Sentinel, "detection,quorum,election,selection,announcement")]
-    [InlineData(RedisMode.Cluster, "detection,election delay,election:")]
-    [InlineData(RedisMode.Raft, "detection,election")]
+    [NightlyData(RedisMode.Cluster, "detection,election delay,election:")]
+    [NightlyData(RedisMode.Raft, "detection,election")]
     public Task A_kill_and_a_planned_failover_are_one_trace_each(RedisMode mode, string phases) =>
         AssertTracedAsync($"traced-{mode}".ToLowerInvariant(), mode, phases, executable: null);
 
@@ -26,6 +26,7 @@ public sealed class FailoverTraceTests
 
     [ContainerFact]
     [Trait("Needs", "Containers")]
+    [Trait("Tier", "Nightly")]
     public async Task The_phases_are_also_found_in_the_logs_of_containers()
     {
         using var telemetry = new RecordedTelemetry("contained");

@@ -20,6 +20,7 @@ public sealed class ServerMetricsTests
         "measured-current", (builder, name) => builder.AddRedisServer(name).WithExecutable(CurrentServers.Find(CurrentServers.Redis)!));
 
     [ServerFact(CurrentServers.Valkey)]
+    [Trait("Tier", "Nightly")]
     public Task The_metrics_match_Valkey() => AssertMetricsAsync(
         "measured-valkey", (builder, name) => builder.AddRedisServer(name).WithExecutable(CurrentServers.Find(CurrentServers.Valkey)!));
 

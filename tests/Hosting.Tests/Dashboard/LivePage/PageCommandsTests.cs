@@ -7,6 +7,7 @@ namespace Hosting.Tests.Dashboard.LivePage;
 public sealed class PageCommandsTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_commands_lead_from_a_killed_primary_to_a_healthy_topology()
     {
         await using var application = await TestApplication.StartAsync(builder =>

@@ -9,6 +9,7 @@ namespace Hosting.Tests.Dashboard.LivePage;
 public sealed class RemedyTests
 {
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task The_remedies_follow_the_current_members_and_the_setting_is_restored_on_a_node_that_responds_late()
     {
         await using var application = await TestApplication.StartAsync(builder =>

@@ -65,8 +65,8 @@ public sealed class MinReplicasTests
 
     [Theory]
     [InlineData(RedisMode.MasterReplica, true)]
-    [InlineData(RedisMode.Sentinel, false)]
-    [InlineData(RedisMode.Cluster, false)]
+    [NightlyData(RedisMode.Sentinel, false)]
+    [NightlyData(RedisMode.Cluster, false)]
     [Trait("Duration", "Long")]
     public async Task After_a_planned_failover_a_master_without_replicas_still_rejects_writes(RedisMode mode, bool onRaftNode)
     {

@@ -18,7 +18,7 @@ public sealed class ClientContainerTests
         $"for key in $(seq {Keys}); do redis-cli -e -c -h $CACHE_HOST -p $CACHE_PORT incr key:$key || exit 1; done";
 
     [ContainerTheory]
-    [InlineData(false)]
+    [NightlyData(false)]
     [InlineData(true)]
     public Task A_container_follows_a_redirection_in_its_first_request_after_every_start(bool hasFaults) =>
         CheckRedirectionsAsync(builder => builder.AddRedisCluster("cache", replicasPerMaster: 0)

@@ -26,14 +26,14 @@ public sealed class FaultRunTests
     [ContainerTheory]
     [Trait("Needs", "Containers")]
     [InlineData(false)]
-    [InlineData(true)]
+    [NightlyData(true)]
     public Task Every_fault_takes_effect_on_containers(bool tls) => CheckEveryFaultAsync(tls, RedisRuntime.Container);
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData(RedisMode.Sentinel, false)]
+    [NightlyData(RedisMode.Sentinel, false)]
     [InlineData(RedisMode.Cluster, true)]
-    [InlineData(RedisMode.Raft, true)]
+    [NightlyData(RedisMode.Raft, true)]
     public Task The_peers_of_a_partitioned_primary_replace_it(RedisMode mode, bool tls) =>
         CheckFailoverAsync(mode, tls, RedisRuntime.Process);
 

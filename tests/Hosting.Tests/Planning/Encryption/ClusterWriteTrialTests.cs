@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using RedisLib;
 using RedisTopologies.Testing;
 using TestServers;
-using Xunit.Abstractions;
 using Kit = RedisTopologies.Testing.TestApplication;
 using Other = StackExchange.Redis;
 
@@ -14,11 +12,8 @@ namespace Hosting.Tests.Planning.Encryption;
 /// Disrupts a primary in a TLS-enabled cluster while RedisLib and StackExchange.Redis are writing, and then reads back every acknowledged
 /// write.
 /// </summary>
-/// <remarks>
-/// All rounds share one AppHost. <c>tests/suites/cluster/run</c> documents the environment variables and runs many rounds.
-/// </remarks>
 [Trait("Duration", "Long")]
-public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
+public sealed class ClusterWriteTrialTests
 {
     private const int WritersPerClient = 2;
 
@@ -36,42 +31,27 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
     /// </summary>
     private static readonly string[] ShardKeys = ["b", "c", "a"];
 
-    [Fact]
-    public async Task No_acknowledged_write_is_missing_after_a_planned_failover_or_restart()
+    [Theory]
+    [InlineData(2)]
+    [NightlyData(40)]
+    public async Task No_acknowledged_write_is_missing_after_a_planned_failover_or_restart(int rounds)
     {
-        var faults = Variable("FAULTS", "failover,restart").Split(',');
-        await using var application = await Kit.StartAsync(builder =>
-        {
-            var added = TestTopologies.Add(builder, RedisMode.Cluster, "cluster").WithDeveloperCertificate();
-            _ = Variable("TLS", "automatic") == "automatic" ? added : added.WithTls(Variable("TLS", "") == "on");
-        });
+        await using var application = await Kit.StartAsync(
+            builder => TestTopologies.Add(builder, RedisMode.Cluster, "cluster").WithDeveloperCertificate());
         var cluster = application.Topology("cluster");
         await using var redis = RedisConnection.Create(cluster.Options with { ReadFrom = ReadPreference.Replica });
         await using var other = await ConnectOtherAsync(cluster);
-        var failures = new List<string>();
-        for (var round = 0; round < int.Parse(Variable("ROUNDS", "2"), CultureInfo.InvariantCulture); round++)
+        for (var round = 0; round < rounds; round++)
         {
-            var (fault, shardKey) = (faults[round % faults.Length], ShardKeys[round % ShardKeys.Length]);
-            var keys = await WriteDuringAsync(redis, other.GetDatabase(), $"{round}", () => DisruptAsync(application, fault, shardKey));
+            var (restarts, shardKey) = (round % 2 == 1, ShardKeys[round % ShardKeys.Length]);
+            var keys = await WriteDuringAsync(redis, other.GetDatabase(), $"{round}", () => DisruptAsync(application, restarts, shardKey));
+
             var unread = await FindMissingAsync(keys, async key => (await redis.ReadAsync(key)).Text == key);
             var lost = await FindMissingAsync(unread, async key => !(await redis.QueryAsync(RedisCommand.Create("GET", key))).IsNull);
-            var line = $"round {round}, {fault}: {keys.Length} acknowledged, {unread.Length - lost.Length} stale reads, {lost.Length} lost"
-                + string.Concat(unread.Take(3).Select(key => $" {key}"));
-            output.WriteLine(line);
-
-            // Replication is asynchronous, so killing a primary can lose its most recent writes.
-            if (unread.Length > (fault == "kill" ? lost.Length : 0))
-            {
-                failures.Add(line);
-            }
-
+            Assert.True(unread.Length == 0, $"Round {round}: {unread.Length - lost.Length} stale reads and {lost.Length} lost writes.");
             await redis.ExecuteAsync(RedisCommand.Create("FLUSHALL"));
         }
-
-        Assert.Empty(failures);
     }
-
-    private static string Variable(string name, string fallback) => Environment.GetEnvironmentVariable($"CLUSTER_TRIAL_{name}") ?? fallback;
 
     private static async Task<Other.ConnectionMultiplexer> ConnectOtherAsync(TestTopology cluster)
     {
@@ -84,25 +64,19 @@ public sealed class ClusterWriteTrialTests(ITestOutputHelper output)
         return await Other.ConnectionMultiplexer.ConnectAsync(options);
     }
 
-    private static async Task DisruptAsync(Kit application, string fault, string shardKey)
+    private static async Task DisruptAsync(Kit application, bool restarts, string shardKey)
     {
         var cluster = application.Topology("cluster");
         var primary = await cluster.PrimaryAsync(shardKey);
-        switch (fault)
+        if (restarts)
         {
-            case "failover":
-                var replica = await FindReplicaAsync(cluster, primary);
-                await application.ExecuteAsync(replica.Resource, "fail-over-to-this");
-                await cluster.WaitUntilAsync(_ => replica.IsPrimary && !primary.IsPrimary);
-                break;
-            case "restart":
-                await primary.StopAsync();
-                break;
-            case "kill":
-                await cluster.KillPrimaryAsync(shardKey);
-                break;
-            default:
-                throw new ArgumentException($"'{fault}' is not a fault. Use failover, restart or kill.", nameof(fault));
+            await primary.StopAsync();
+        }
+        else
+        {
+            var replica = await FindReplicaAsync(cluster, primary);
+            await application.ExecuteAsync(replica.Resource, "fail-over-to-this");
+            await cluster.WaitUntilAsync(_ => replica.IsPrimary && !primary.IsPrimary);
         }
 
         await cluster.RecoverAsync();

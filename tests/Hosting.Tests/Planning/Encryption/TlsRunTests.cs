@@ -31,6 +31,7 @@ public sealed class TlsRunTests
         topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Persistent_data_and_plaintext_ports_survive_adding_and_removing_a_developer_certificate()
     {
         using var data = new TemporaryDirectory();

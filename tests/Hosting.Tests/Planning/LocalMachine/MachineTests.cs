@@ -19,6 +19,7 @@ public sealed class MachineTests
     [InlineData("exec tail -f /dev/null", true)]
     [InlineData("exit 1", false)]
     [UnsupportedOSPlatform("windows")]
+    [Trait("Duration", "Long")]
     public void An_image_is_unavailable_only_if_the_lookup_says_so(string lookup, bool isAvailable)
     {
         using var directory = new TemporaryDirectory();

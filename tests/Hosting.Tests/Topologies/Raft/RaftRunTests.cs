@@ -37,6 +37,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_transfer_command_changes_the_leader_without_losing_writes()
     {
         await using var application = await StartStableAsync();
@@ -99,6 +100,7 @@ public sealed class RaftRunTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_partitioned_leader_is_replaced_and_rejoins_as_a_follower()
     {
         await using var application = await StartAsync();

@@ -58,8 +58,8 @@ public sealed class ForcedFailoverRunTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Cluster)]
-    [InlineData(RedisMode.Raft)]
+    [NightlyData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Raft)]
     public async Task Other_topologies_reject_a_failover_while_the_primary_is_partitioned(RedisMode mode)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode).WithFaultInjection());

@@ -19,6 +19,7 @@ public sealed class ResetTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task J16_messages_are_still_delivered_when_connections_are_reset_every_10_ms()
     {
         var nodes = Enumerable.Range(1, 3).Select(id => new TransportNode((ulong)id)

@@ -25,6 +25,7 @@ public sealed class ClusterAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Forming_again_after_a_failover_and_a_restart_of_everything_keeps_the_roles()
     {
         await using var servers = await ClusterServers.StartAsync();
@@ -49,6 +50,7 @@ public sealed class ClusterAdministratorTests
 
     /// <summary>A master stays marked as failed for twice the node timeout. Its replica rejects a failover during that time.</summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_failover_waits_until_the_replica_sees_that_its_master_has_recovered()
     {
         await using var servers = await ClusterServers.StartAsync(configLines: "cluster-replica-no-failover yes");
@@ -89,6 +91,7 @@ public sealed class ClusterAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_failover_reports_possible_loss_if_the_master_never_responds()
     {
         await using var servers = await ClusterServers.StartAsync(configLines: "cluster-node-timeout 5000");

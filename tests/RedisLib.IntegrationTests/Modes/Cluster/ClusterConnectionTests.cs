@@ -58,6 +58,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Writes_move_to_the_promoted_replica_when_a_master_dies()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
@@ -70,6 +71,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Writes_move_to_the_promoted_replica_when_a_master_stops_responding()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());
@@ -80,6 +82,7 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_replaced_master_that_resumes_gets_no_writes_and_serves_reads_once_it_is_a_replica()
     {
         await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync());

@@ -8,6 +8,7 @@ namespace RedisLib.IntegrationTests.Modes.Cluster;
 public sealed class FailoverAnnouncementTests
 {
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task StackExchange_Redis_detects_the_new_master_even_if_it_was_refreshing_its_topology_during_the_failover()
     {
         await using var servers = await ClusterServers.StartAsync();

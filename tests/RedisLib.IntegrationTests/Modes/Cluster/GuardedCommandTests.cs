@@ -11,6 +11,7 @@ public sealed class GuardedCommandTests
     [Theory]
     [InlineData("+eval")]
     [InlineData("-eval")]
+    [Trait("Duration", "Long")]
     public async Task A_failover_is_forced_only_if_the_replica_still_follows_the_examined_master(string rule)
     {
         await using var servers = await ClusterServers.StartAsync(masters: 1);

@@ -75,9 +75,9 @@ public sealed class ReshardTests
     }
 
     [Theory]
-    [InlineData("neither")]
+    [NightlyData("neither")]
     [InlineData("source")]
-    [InlineData("target")]
+    [NightlyData("target")]
     [Trait("Duration", "Long")]
     public async Task An_interrupted_move_is_finished_even_if_one_side_has_failed_over(string killed)
     {

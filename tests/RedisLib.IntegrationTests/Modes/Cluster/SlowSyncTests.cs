@@ -14,6 +14,7 @@ public sealed class SlowSyncTests
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 2)]
+    [Trait("Duration", "Long")]
     public async Task Formation_resends_CLUSTER_REPLICATE_only_if_the_replica_forgot_its_master(bool forgets, int commands)
     {
         using var certificates = new Certificates();

@@ -39,6 +39,7 @@ public sealed class ForcedFailoverTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Duration", "Long")]
     public async Task A_paused_or_dead_master_is_replaced(bool isPaused)
     {
         await using var topology = await StartAsync();

@@ -102,6 +102,7 @@ public sealed class MasterReplicaAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task An_unresponsive_master_that_is_still_running_is_not_replaced()
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1);

@@ -84,6 +84,7 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_server_can_join_a_degraded_group_that_has_a_node_down()
     {
         await using var servers = await InProcess.FormGroupAsync();

@@ -12,6 +12,7 @@ public sealed class LateAnnouncementTests
     [Theory]
     [InlineData("INFO")]
     [InlineData("PUBLISH")]
+    [Trait("Duration", "Long")]
     public async Task Neither_master_gets_writes_until_the_announcement(string blockedCommand)
     {
         await using var topology = await CreateTopologyAsync();

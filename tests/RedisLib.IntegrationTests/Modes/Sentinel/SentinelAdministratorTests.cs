@@ -135,6 +135,7 @@ public sealed class SentinelAdministratorTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Forming_again_after_a_restart_of_everything_keeps_the_master_that_the_sentinels_chose()
     {
         await using var servers = await SentinelServers.StartAsync();
@@ -182,6 +183,7 @@ public sealed class SentinelAdministratorTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public async Task A_failover_completes_if_the_leading_sentinel_dies_or_stalls(bool stalls)
     {
         await using var servers = await SentinelServers.StartAsync();
@@ -275,6 +277,7 @@ public sealed class SentinelAdministratorTests
     [Theory]
     [InlineData("min-replicas-to-write 1", "min-replicas-max-lag 0", "1", "0")]
     [InlineData("min-replicas-to-write 0", "min-replicas-max-lag 7", "0", "7")]
+    [Trait("Duration", "Long")]
     public async Task A_failover_preserves_the_servers_settings(string replicasLine, string lagLine, string replicas, string lag)
     {
         await using var servers = await SentinelServers.StartAsync(configLines: [replicasLine, lagLine]);

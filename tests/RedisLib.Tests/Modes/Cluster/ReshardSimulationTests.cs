@@ -15,6 +15,7 @@ public sealed class ReshardSimulationTests
 
     /// <summary>Set <c>RESHARD_SEEDS</c> to run more seeds.</summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Every_resize_keeps_all_keys_and_libraries_and_ends_balanced_or_rolled_back()
     {
         var seeds = int.TryParse(Environment.GetEnvironmentVariable("RESHARD_SEEDS"), out var count) ? count : 130;

@@ -12,6 +12,7 @@ public sealed class DataImportTests : IDisposable
     private string Snapshot => Path.Combine(_directory.Path, "dump.rdb");
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task The_snapshot_of_a_bind_mount_is_imported_once_and_left_unchanged()
     {
         await SaveAsync("first");

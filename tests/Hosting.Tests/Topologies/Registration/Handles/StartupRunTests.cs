@@ -71,7 +71,7 @@ public sealed class StartupRunTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(RedisMode.Sentinel)]
-    [InlineData(RedisMode.Raft)]
+    [NightlyData(RedisMode.Raft)]
     public async Task Persistent_nodes_outlive_the_AppHost_and_restart_when_a_setting_changes(RedisMode mode)
     {
         using var directory = new TemporaryDirectory();
@@ -147,7 +147,7 @@ public sealed class StartupRunTests
     }
 
     [Fact]
-    [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_persistent_server_whose_port_was_in_use_becomes_healthy_when_it_is_started_again()
     {
         using var directory = new TemporaryDirectory();

@@ -25,6 +25,7 @@ public sealed class CorruptLeaderSnapshotTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_corrupt_snapshot_is_replaced_even_without_later_writes()
     {
         await using var group = await FormAsync(3, ["--rdbchecksum", "no", "--logfile", "log", .. InProcess.LongElectionTimeout]);

@@ -156,6 +156,7 @@ public sealed class GroupTests
     /// Verifies that a leader without a quorum neither acknowledges nor exposes uncommitted writes (scenarios J5 and B15).
     /// </summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_leader_without_a_quorum_does_not_reply_with_uncommitted_data()
     {
         await using var group = await InProcess.FormGroupAsync();

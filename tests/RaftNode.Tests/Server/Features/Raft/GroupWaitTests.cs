@@ -65,6 +65,7 @@ public sealed class GroupWaitTests
     /// Verifies that an earlier reply to a blocked client isn't treated as part of a later reply that is waiting for a commit.
     /// </summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_client_that_waited_for_a_snapshot_gets_TIMEOUT_when_the_quorum_is_lost()
     {
         await using var group = await InProcess.FormGroupAsync();

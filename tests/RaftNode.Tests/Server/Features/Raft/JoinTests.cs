@@ -182,6 +182,7 @@ public sealed class JoinTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Joining_through_the_peer_port_fails_with_a_hint()
     {
         await using var group = await InProcess.StartNodesAsync(0);

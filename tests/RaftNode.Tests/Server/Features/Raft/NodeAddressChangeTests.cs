@@ -75,6 +75,7 @@ public sealed class NodeAddressChangeTests
     }
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_node_keeps_the_address_from_CREATE_until_its_ports_change()
     {
         await using var group = await InProcess.StartNodesAsync(1);

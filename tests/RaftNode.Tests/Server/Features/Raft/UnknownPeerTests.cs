@@ -9,6 +9,7 @@ public sealed class UnknownPeerTests
     private const string ClusterId = "0123456789abcdef0123456789abcdef";
 
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task B19_a_server_outside_the_membership_is_rejected_and_does_not_disrupt_the_group()
     {
         await using var group = await InProcess.StartNodesAsync(0);
@@ -83,6 +84,7 @@ public sealed class UnknownPeerTests
     /// Verifies that a node ignores an uncommitted removal of the new leader. The removal exists only in the former leader's log.
     /// </summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task A_node_follows_a_leader_whose_removal_was_proposed_but_never_committed()
     {
         await using var group = await InProcess.FormGroupAsync();

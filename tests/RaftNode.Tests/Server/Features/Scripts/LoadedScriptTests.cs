@@ -28,6 +28,7 @@ public sealed class LoadedScriptTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Duration", "Long")]
     public async Task A_loaded_script_survives_a_restart_of_the_group(bool hasSnapshot)
     {
         await using var group = await InProcess.FormGroupAsync();

@@ -318,6 +318,7 @@ public sealed class FollowerProxyTests
     /// Verifies that requests forwarded to an unresponsive leader fail with TIMEOUT, because the leader may or may not have executed them.
     /// </summary>
     [Fact]
+    [Trait("Duration", "Long")]
     public async Task Requests_forwarded_to_a_hung_leader_fail_once_a_new_leader_is_elected()
     {
         await using var group = await InProcess.FormGroupAsync(3, Forwarding);
