@@ -4,7 +4,15 @@
 # The test projects that collect coverage.
 covering_projects='RaftNode.Tests Conformance.Tests RedisLib.Tests RedisLib.IntegrationTests'
 
-# Installs the tools that the tests need and builds the solution. Logs and results go to the directory $results.
+# Prints a solution filter with the selected projects. Their references are built too.
+print_solution_filter() {
+  local project paths=
+  for project in "${projects[@]}"; do paths+="${paths:+, }\"$project/${project##*/}.csproj\""; done
+  printf '{ "solution": { "path": "%s", "projects": [%s] } }\n' "$PWD/aspire.sln" "$paths"
+}
+
+# prepare_projects SOLUTION [MSBUILD_OPTION...]: installs the tools that the tests need, and builds a solution or a solution filter.
+# Logs and results go to the directory $results.
 prepare_projects() {
   need_dotnet
   install redis-server redis-server
@@ -19,7 +27,7 @@ prepare_projects() {
 
   # Coverage can't measure the ReadyToRun images from an earlier run. Delete them, so that the build copies the IL assemblies again.
   [ "$has_coverage" = no ] || rm -f tests/*Tests/bin/Release/net10.0/{RaftNode.Engine,RedisLib,RedisLib.Resp}.dll
-  build aspire.sln "-fileLoggerParameters:ErrorsOnly;LogFile=$results/build-errors" || {
+  build "$@" "-fileLoggerParameters:ErrorsOnly;LogFile=$results/build-errors" || {
     record "$(scripts/test-report.sh build "$results/build-errors")"
     exit 1
   }
