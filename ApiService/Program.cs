@@ -16,7 +16,7 @@ try
     builder.AddDefaultAddress();
     builder.AddAccess();
     builder.AddTopologies();
-    builder.AddCache();
+    builder.AddBodyLimits();
     builder.AddNearCache();
     builder.AddJson();
     builder.AddProblems();
@@ -25,6 +25,7 @@ try
     await using var app = builder.Build();
     app.UseProblems();
     app.UseAccess();
+    app.UseBodyLimits();
     app.MapDefaultEndpoints();
     app.MapCache();
     app.MapNearCache();

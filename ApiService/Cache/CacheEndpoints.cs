@@ -2,13 +2,13 @@ using System.ComponentModel;
 using ApiService.Problems;
 using ApiService.Topologies;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Mvc;
 using RedisLib;
 
 namespace ApiService.Cache;
 
-using ReadAnswer = Results<CacheResult, ProblemHttpResult, ValidationProblem>;
-using WriteAnswer = Results<CacheResult, ValidationProblem>;
+using ReadAnswer = Results<Ok<CacheAnswer>, ProblemHttpResult, ValidationProblem>;
+using WriteAnswer = Results<Ok<CacheAnswer>, ValidationProblem>;
 
 /// <summary>
 /// Defines the endpoints that read and write string values. Requests go to the topology named in the route, or to the one set in
@@ -17,8 +17,6 @@ using WriteAnswer = Results<CacheResult, ValidationProblem>;
 internal static class CacheEndpoints
 {
     private const string ModeDescription = "The topology to use: master-replica, sentinel, cluster or raft.";
-
-    public static void AddCache(this WebApplicationBuilder builder) => builder.Services.AddSingleton(_ => BodyMemoryBudget.CreateDefault());
 
     public static void MapCache(this IEndpointRouteBuilder routes)
     {
@@ -47,8 +45,8 @@ internal static class CacheEndpoints
 
     private static void WithWriteMetadata(this RouteHandlerBuilder route, string summary) => route
         .WithSummary(summary)
-        .WithMetadata(new NoRequestSizeLimit(), new WritesData())
-        .Accepts<CacheEntry>("application/json")
+        .WithMetadata(new RequestSizeLimitAttribute(CacheLimits.MaxBodyBytes), new WritesData())
+        .ProducesProblem(StatusCodes.Status413PayloadTooLarge)
         .ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
 
     private static Delegate FromDefault(ReadStrategy strategy) =>
@@ -65,17 +63,16 @@ internal static class CacheEndpoints
             : Task.FromResult<ReadAnswer>(ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(mode)));
 
     private static Task<WriteAnswer> WriteToDefault(
-        HttpRequest request, ConfiguredTopologies topologies, BodyMemoryBudget memory, CancellationToken cancellationToken) =>
-        WriteAsync(topologies.Default, request, memory, cancellationToken);
+        CacheEntry entry, ConfiguredTopologies topologies, CancellationToken cancellationToken) =>
+        WriteAsync(topologies.Default, entry, cancellationToken);
 
     private static Task<WriteAnswer> WriteToMode(
         [Description(ModeDescription)] string mode,
-        HttpRequest request,
+        CacheEntry entry,
         ConfiguredTopologies topologies,
-        BodyMemoryBudget memory,
         CancellationToken cancellationToken) =>
         topologies.TryGet(mode, out var redis)
-            ? WriteAsync(redis, request, memory, cancellationToken)
+            ? WriteAsync(redis, entry, cancellationToken)
             : Task.FromResult<WriteAnswer>(ProblemFactory.Invalid("mode", topologies.GetNotFoundMessage(mode)));
 
     private static async Task<ReadAnswer> ReadAsync(
@@ -86,35 +83,20 @@ internal static class CacheEndpoints
 
     private static ReadAnswer ToResponse(IRedisConnection redis, string key, in ReadResult read) => read.Value is null
         ? ProblemFactory.NoSuchKey(redis, key, read)
-        : new CacheResult(CacheAnswer.From(redis, key, read));
+        : TypedResults.Ok(CacheAnswer.From(redis, key, read));
 
-    private static async Task<WriteAnswer> WriteAsync(
-        IRedisConnection redis, HttpRequest request, BodyMemoryBudget memory, CancellationToken cancellationToken)
+    private static async Task<WriteAnswer> WriteAsync(IRedisConnection redis, CacheEntry entry, CancellationToken cancellationToken)
     {
-        using var body = new RequestBody(memory);
-        if (await body.ReadAsync(request, CacheLimits.MaxBodyBytes, cancellationToken) is not { } bytes)
+        if (entry.Validate() is { Count: > 0 } errors)
         {
-            return ProblemFactory.Invalid("value", CacheLimits.ValueTooLong);
+            return TypedResults.ValidationProblem(errors);
         }
 
-        if (CacheEntryParser.Parse(bytes, out var errors) is not { } entry)
-        {
-            return ProblemFactory.Invalid(errors);
-        }
-
-        var write = await redis.WriteAsync(entry.Key, entry.Value, cancellationToken);
-        return new CacheResult(CacheAnswer.From(redis, entry, write));
+        var value = entry.Value.GetValueOrDefault();
+        var write = await redis.WriteAsync(entry.Key, value, cancellationToken);
+        return TypedResults.Ok(CacheAnswer.From(redis, entry.Key, value, write));
     }
 
     /// <summary>Represents a strategy for reading a key, such as reading from a random node.</summary>
     private delegate ValueTask<ReadResult> ReadStrategy(IRedisConnection redis, string key, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Disables Kestrel's default 30 MB request size limit. <see cref="RequestBody"/> enforces the API's own limit so that the error
-    /// response can identify the field that is too long.
-    /// </summary>
-    private sealed class NoRequestSizeLimit : IRequestSizeLimitMetadata
-    {
-        public long? MaxRequestBodySize => null;
-    }
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace ApiService.Cache;
 
-/// <summary>Defines the size limits for cache keys and values.</summary>
+/// <summary>Defines the size limits for cache keys and request bodies.</summary>
 internal static class CacheLimits
 {
     /// <summary>The description of the key length limit shown in the OpenAPI document.</summary>
@@ -14,20 +14,8 @@ internal static class CacheLimits
     /// </summary>
     public const int MaxKeyBytes = 1024;
 
-    /// <summary>The maximum value length, in bytes. This matches the Redis string limit (<c>proto-max-bulk-len</c>).</summary>
-    public const int MaxValueBytes = 512 * 1024 * 1024;
-
-    /// <summary>
-    /// The maximum request body size, in bytes. It allows for a maximum-length value in which every byte is a two-character escape
-    /// (<c>\n</c>, <c>\"</c>), plus the key and the property names.
-    /// </summary>
-    /// <remarks>
-    /// This limit bounds the memory used by one request. A value with many six-character escapes can reach it before reaching
-    /// <see cref="MaxValueBytes"/>.
-    /// </remarks>
-    public const int MaxBodyBytes = (2 * MaxValueBytes) + (64 * 1024);
-
-    public const string ValueTooLong = "The value is longer than 512 MB, the maximum size of a Redis string.";
+    /// <summary>The maximum size of a request body, in bytes. Binding holds several copies of a body in memory.</summary>
+    public const int MaxBodyBytes = 32 * 1024 * 1024;
 
     /// <summary>Validates a key and returns an error message, or <see langword="null"/> if the key is valid.</summary>
     public static string? ValidateKey(string? key) => key switch

@@ -10,12 +10,12 @@ internal static class TextSchemas
 {
     /// <summary>Returns the OpenAPI schema reference ID for a type, or <see langword="null"/> to inline the schema.</summary>
     public static string? ReferenceId(JsonTypeInfo type) =>
-        type.Type == typeof(ReadOnlyMemory<byte>) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type);
+        IsValue(type.Type) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type);
 
     public static Task Apply(OpenApiSchema schema, OpenApiSchemaTransformerContext context)
     {
         var type = context.JsonTypeInfo.Type;
-        if (type == typeof(ReadOnlyMemory<byte>))
+        if (IsValue(type))
         {
             // Values are serialized as text, not as Base64.
             schema.Type = JsonSchemaType.String;
@@ -29,4 +29,6 @@ internal static class TextSchemas
 
         return Task.CompletedTask;
     }
+
+    private static bool IsValue(Type type) => (Nullable.GetUnderlyingType(type) ?? type) == typeof(ReadOnlyMemory<byte>);
 }

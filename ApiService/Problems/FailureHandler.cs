@@ -12,26 +12,23 @@ namespace ApiService.Problems;
 /// Converts unhandled exceptions to problem details responses. Responses never include a stack trace, even in Development, and stack traces
 /// are logged only for unexpected errors.
 /// </summary>
-internal sealed class FailureHandler(
-    ConfiguredTopologies topologies, IProblemDetailsService problems, ILogger<FailureHandler> logger) : IExceptionHandler
+internal sealed class FailureHandler(ConfiguredTopologies topologies, ILogger<FailureHandler> logger) : IExceptionHandler
 {
     /// <summary>The placeholder logged as the node name when a failure isn't associated with a node.</summary>
     private const string NoNode = "no node";
-
-    /// <summary>The value of the Retry-After header, in seconds, when this service is overloaded. Overloads are usually brief.</summary>
-    private const string BusyRetryAfterSeconds = "1";
 
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
     {
         var problem = exception switch
         {
+            BadHttpRequestException { StatusCode: StatusCodes.Status400BadRequest } =>
+                ProblemFactory.InvalidBody(exception.InnerException).ProblemDetails,
             BadHttpRequestException bad => new ProblemDetails { Status = bad.StatusCode, Detail = bad.Message },
-            BusyException busy => Busy(httpContext, busy),
             _ when RedisFailure.From(exception) is { } failure => Describe(httpContext, failure),
             _ => Unexpected(httpContext, exception),
         };
-        httpContext.Response.StatusCode = problem.Status ?? StatusCodes.Status500InternalServerError;
-        return await problems.TryWriteAsync(new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = problem });
+        await TypedResults.Problem(problem).ExecuteAsync(httpContext);
+        return true;
     }
 
     private ProblemDetails Describe(HttpContext context, RedisFailure failure)
@@ -48,19 +45,6 @@ internal sealed class FailureHandler(
         var isWrite = GetFailedEndpoint(context)?.Metadata.GetMetadata<WritesData>() is not null;
         return ProblemFactory.From(
             isWrite ? failure : failure with { MayHaveBeenApplied = null }, topology, topologies.Default.ClientName());
-    }
-
-    private ProblemDetails Busy(HttpContext context, BusyException busy)
-    {
-        ProblemsLog.Busy(logger, context.Request.Method, busy.Message);
-        context.Response.Headers.RetryAfter = BusyRetryAfterSeconds;
-        return new ProblemDetails
-        {
-            Status = StatusCodes.Status503ServiceUnavailable,
-            Title = "The service is overloaded",
-            Detail = busy.Message,
-            Extensions = { ["mayHaveBeenApplied"] = false },
-        };
     }
 
     private ProblemDetails Unexpected(HttpContext context, Exception exception)

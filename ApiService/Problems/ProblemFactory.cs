@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ApiService.Clients;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
@@ -9,13 +10,16 @@ namespace ApiService.Problems;
 internal static class ProblemFactory
 {
     /// <summary>Creates a 400 response for a single invalid field.</summary>
-    public static ValidationProblem Invalid(string field, string problem) => Invalid([new FieldError(field, problem)]);
+    public static ValidationProblem Invalid(string field, string problem) => TypedResults.ValidationProblem([new(field, [problem])]);
 
-    /// <summary>Creates a 400 response that lists every invalid field.</summary>
-    public static ValidationProblem Invalid(IReadOnlyList<FieldError> problems) =>
-        TypedResults.ValidationProblem(problems
-            .GroupBy(problem => problem.Field, problem => problem.Text, StringComparer.Ordinal)
-            .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.Ordinal));
+    /// <summary>Creates a 400 response for a body that couldn't be bound. The serializer's own messages name .NET types.</summary>
+    public static ValidationProblem InvalidBody(Exception? cause) => cause switch
+    {
+        JsonException { InnerException: JsonException } syntax =>
+            Invalid("body", $"The body is not valid JSON (line {syntax.LineNumber + 1}, byte {syntax.BytePositionInLine + 1})."),
+        JsonException { Path: ['$', '.', .. var field] } => Invalid(field.ToLowerInvariant(), "Send a string of valid Unicode text."),
+        _ => Invalid("body", """The body is missing or is not a JSON object. Send {"key":"...","value":"..."}."""),
+    };
 
     /// <summary>
     /// Creates a 404 response for a key that doesn't exist. The cache endpoints return 404 for no other reason, so callers can treat it as
@@ -54,8 +58,3 @@ internal static class ProblemFactory
         return problem;
     }
 }
-
-/// <summary>A validation error for one field of a request.</summary>
-/// <param name="Field">The name of the query parameter or JSON property, or <c>body</c> for the body as a whole.</param>
-/// <param name="Text">The error message.</param>
-internal readonly record struct FieldError(string Field, string Text);

@@ -9,12 +9,15 @@ internal static class ProblemsExtensions
     public static void AddProblems(this WebApplicationBuilder builder)
     {
         builder.Services.AddProblemDetails(problems => problems.CustomizeProblemDetails = context =>
-        {
-            if (context.ProblemDetails.Status == StatusCodes.Status415UnsupportedMediaType)
+            context.ProblemDetails.Detail ??= context.ProblemDetails.Status switch
             {
-                context.ProblemDetails.Detail ??= MediaTypeNeeded;
-            }
-        });
+                StatusCodes.Status413PayloadTooLarge => "The request body is too large. Send a smaller value.",
+                StatusCodes.Status415UnsupportedMediaType => MediaTypeNeeded,
+                _ => null,
+            });
+
+        // Let FailureHandler explain binding errors. Outside Development, they would otherwise have only a status code.
+        builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         builder.Services.AddExceptionHandler<FailureHandler>();
     }
 

@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ServiceDefaults.Health;
@@ -21,7 +19,3 @@ public sealed record HealthAnswer(string Status, IReadOnlyList<CheckAnswer> Chec
 /// <param name="Description">A description of the status, or null.</param>
 /// <param name="DurationMilliseconds">The duration of the check, in milliseconds.</param>
 public sealed record CheckAnswer(string Name, string Status, string? Description, double DurationMilliseconds);
-
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
-[JsonSerializable(typeof(HealthAnswer))]
-internal sealed partial class HealthJson : JsonSerializerContext;

@@ -61,7 +61,7 @@ public static class HealthEndpoints
         // Anonymous callers get only the status, because the descriptions contain addresses and error messages.
         var response = user.Identity is { IsAuthenticated: true } ? HealthAnswer.From(report) : new(report.Status.ToString(), []);
         return report.Status == HealthStatus.Unhealthy
-            ? TypedResults.Json(response, HealthJson.Default.HealthAnswer, statusCode: StatusCodes.Status503ServiceUnavailable)
+            ? TypedResults.Json(response, statusCode: StatusCodes.Status503ServiceUnavailable)
             : TypedResults.Ok(response);
     }
 }

@@ -128,7 +128,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     [Fact]
     public async Task A_key_that_is_too_long_is_rejected_by_reads_and_writes()
     {
-        var key = new string('k', CacheLimits.MaxKeyBytes + 1);
+        var key = new string('é', CacheLimits.MaxKeyBytes / 2) + 'k';
 
         AssertInvalidField("key", await _api.GetAsync($"/cache?key={key}", HttpStatusCode.BadRequest));
         AssertInvalidField(
@@ -136,9 +136,6 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
     }
 
     [Theory]
-    [InlineData("/cache", "", "body")]
-    [InlineData("/cache", "key=k", "body")]
-    [InlineData("/cache", "[]", "body")]
     [InlineData("/cache", """{"value":"v"}""", "key")]
     [InlineData("/sentinel/cache", """{"key":"k"}""", "value")]
     [InlineData("/cluster/cache", """{"key":"k","value":1}""", "value")]
@@ -192,38 +189,6 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
         Assert.Equal(HttpStatusCode.UnsupportedMediaType, response.StatusCode);
         var problem = JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
         Assert.Contains("Content-Type: application/json", Text(problem, "detail"), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("utf-16", "é😀")]
-    [InlineData("\"UTF-8\"", "é😀")]
-    [InlineData("iso-8859-1", "é")]
-    public async Task A_body_is_decoded_with_its_declared_charset(string charset, string value)
-    {
-        var key = NewKey();
-        using var response = await PostAsync(
-            charset, System.Text.Encoding.GetEncoding(charset.Trim('"')).GetBytes(JsonSerializer.Serialize(new { key, value })));
-
-        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        Assert.Equal(value, Text(await ReadAsync($"/cache?key={key}"), "value"));
-    }
-
-    [Theory]
-    [InlineData("klingon", HttpStatusCode.UnsupportedMediaType)]
-    [InlineData("utf-16", HttpStatusCode.BadRequest)]
-    public async Task A_body_that_cannot_be_decoded_is_rejected(string charset, HttpStatusCode status)
-    {
-        using var response = await PostAsync(charset, [0x7b, 0x00, 0x00, 0xd8, 0x7d, 0x00]);
-
-        Assert.Equal(status, response.StatusCode);
-        Assert.NotEmpty(Text(JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement, "detail")!);
-    }
-
-    private async Task<HttpResponseMessage> PostAsync(string charset, byte[] body)
-    {
-        using var content = new ByteArrayContent(body);
-        content.Headers.TryAddWithoutValidation("Content-Type", $"application/json; charset={charset}");
-        return await _api.Client.PostAsync(new Uri("/cache", UriKind.Relative), content);
     }
 
     /// <summary>

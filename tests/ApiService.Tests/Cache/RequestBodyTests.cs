@@ -1,78 +1,134 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json;
+using System.Threading.RateLimiting;
 using ApiService.Cache;
-using ApiService.Problems;
-using Microsoft.AspNetCore.Http;
+using ApiService.Tests.Support;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using RedisLib;
+using TestServers;
 
 namespace ApiService.Tests.Cache;
 
-public sealed class RequestBodyTests
+/// <summary>Sends bodies as raw bytes. Each character of a test's text is one byte.</summary>
+public sealed class RequestBodyTests(RequestBodyTests.Server server) : IClassFixture<RequestBodyTests.Server>
 {
-    private const long Unlimited = long.MaxValue / 2;
+    private const string Json = "application/json";
+    private static readonly Uri Route = new("/cache", UriKind.Relative);
+
+    private readonly RunningApi _api = server.Api;
 
     [Theory]
-    [InlineData(0, true)]
-    [InlineData(1, true)]
-    [InlineData(4095, false)]
-    [InlineData(4096, false)]
-    [InlineData(4097, false)]
-    [InlineData(3_000_000, true)]
-    [InlineData(3_000_000, false)]
-    public async Task A_body_of_any_length_is_read_completely(int length, bool hasContentLength)
+    [InlineData(Json, """{"other":{"key":1},"Key":"k","VALUE":"a\n\u00e9\ud83d\ude00"}""", "a\né😀")]
+    [InlineData(Json, "\u00ef\u00bb\u00bf{\"key\":\"k\",\"value\":\"after a BOM\"}", "after a BOM")]
+    [InlineData($"{Json}; charset=\"UTF-8\"", "{\"key\":\"k\",\"value\":\"\u00c3\u00a9\"}", "é")]
+    [InlineData($"{Json}; charset=iso-8859-1", "{\"key\":\"k\",\"value\":\"\u00e8\"}", "è")]
+    public async Task A_valid_body_is_stored_unchanged(string type, string body, string value)
     {
-        var bytes = new byte[length];
-        new Random(length).NextBytes(bytes);
-
-        var body = await ReadAsync(bytes, maxBytes: 3_000_000, hasContentLength);
-
-        Assert.True(body!.Value.Span.SequenceEqual(bytes));
+        Assert.Equal(HttpStatusCode.OK, (await PostAsync(type, body)).Status);
+        Assert.Equal(value, (await _api.GetAsync("/cache?key=k")).GetProperty("value").GetString());
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_body_over_the_limit_is_rejected(bool hasContentLength) =>
-        Assert.Null(await ReadAsync(new byte[100_001], maxBytes: 100_000, hasContentLength));
+    [InlineData("", "body")]
+    [InlineData("null", "body")]
+    [InlineData("[]", "body")]
+    [InlineData("""{"key":"k","value":v}""", "body")]
+    [InlineData("""{"key":"k","value":"v"}x""", "body")]
+    [InlineData("{}", "key value")]
+    [InlineData("""{"Key":1,"value":"v"}""", "key")]
+    [InlineData("""{"key":"k","value":null}""", "value")]
+    [InlineData("""{"key":"k","value":{}}""", "value")]
+    [InlineData("""{"key":"k","value":"\ud800"}""", "value")]
+    [InlineData("{\"key\":\"k\",\"value\":\"\u00ff\"}", "value")]
+    public async Task An_invalid_body_is_rejected_with_the_names_of_its_fields(string body, string fields)
+    {
+        var (status, problem) = await PostAsync(Json, body);
+
+        Assert.Equal(HttpStatusCode.BadRequest, status);
+        Assert.Equal(fields, string.Join(' ', problem.GetProperty("errors").EnumerateObject().Select(error => error.Name)));
+    }
+
+    [Theory]
+    [InlineData("klingon")]
+    [InlineData("us-ascii")]
+    public async Task A_charset_that_could_alter_the_value_is_rejected(string charset)
+    {
+        var (status, problem) = await PostAsync($"{Json}; charset={charset}", "{\"key\":\"k\",\"value\":\"\u00ff\"}");
+
+        Assert.Equal(HttpStatusCode.UnsupportedMediaType, status);
+        Assert.Contains("charset=utf-8", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, HttpStatusCode.OK)]
+    [InlineData(1, HttpStatusCode.RequestEntityTooLarge)]
+    public async Task A_body_can_have_32_MiB(int excess, HttpStatusCode status) =>
+        Assert.Equal(status, (await PostAsync(Json, """{"key":"k","value":"v"}""".PadRight((32 << 20) + excess))).Status);
 
     [Fact]
-    public async Task A_content_length_over_the_limit_is_rejected_without_reading_the_body()
+    public async Task Large_bodies_wait_for_their_turn_or_are_rejected_while_small_ones_pass()
     {
-        var context = new DefaultHttpContext { Request = { ContentLength = 100_001, Body = new MemoryStream([1]) } };
-
-        using var body = new RequestBody(new BodyMemoryBudget(Unlimited));
-        Assert.Null(await body.ReadAsync(context.Request, maxBytes: 100_000, default));
-        Assert.Equal(0, context.Request.Body.Position);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_body_over_the_shared_memory_budget_is_rejected_and_disposal_releases_memory(bool hasContentLength)
-    {
-        var memory = new BodyMemoryBudget(limit: 250_000);
-        var first = new RequestBody(memory);
-        await ReadAsync(first, new byte[80_000], maxBytes: 100_000, hasContentLength: true);
-        using (var second = new RequestBody(memory))
+        // These requests have no Content-Length.
+        Task<HttpResponseMessage> WriteAsync(int length) =>
+            _api.Client.PostAsJsonAsync(Route, new { key = "k", value = new string('v', length) });
+        var limiter = _api.Services.GetRequiredService<ConcurrencyLimiter>();
+        List<Task<HttpResponseMessage>> waiting;
+        using (await limiter.AcquireAsync(BodyLimits.MaxLargeBodies))
         {
-            var busy = await Assert.ThrowsAsync<BusyException>(() =>
-                ReadAsync(second, new byte[180_000], maxBytes: 200_000, hasContentLength));
-            Assert.Contains("Send fewer", busy.Message, StringComparison.Ordinal);
+            waiting = [.. Enumerable.Range(0, BodyLimits.MaxWaitingBodies).Select(_ => WriteAsync(BodyLimits.LargeBodyBytes))];
+            await Eventually.Is(() => limiter.GetStatistics()!.CurrentQueuedCount == waiting.Count);
+
+            using var small = await WriteAsync(BodyLimits.LargeBodyBytes / 2);
+            using var rejected = await WriteAsync(BodyLimits.LargeBodyBytes);
+            Assert.Equal((HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable), (small.StatusCode, rejected.StatusCode));
+            Assert.NotNull(rejected.Headers.RetryAfter);
         }
 
-        first.Dispose();
-        using var third = new RequestBody(memory);
-
-        Assert.Equal(80_000, (await ReadAsync(third, new byte[80_000], maxBytes: 100_000, hasContentLength))!.Value.Length);
+        Assert.All(await Task.WhenAll(waiting), response => Assert.Equal(HttpStatusCode.OK, response.StatusCode));
     }
 
-    private static async Task<ReadOnlyMemory<byte>?> ReadAsync(byte[] bytes, int maxBytes, bool hasContentLength)
+    [Fact]
+    public async Task Stored_bytes_that_are_not_UTF_8_are_shown_as_replacement_characters()
     {
-        using var body = new RequestBody(new BodyMemoryBudget(Unlimited));
-        return await ReadAsync(body, bytes, maxBytes, hasContentLength);
+        byte[] value = [(byte)'a', 0xff, (byte)'b'];
+        await _api.Services.GetRequiredKeyedService<IRedisConnection>("master-replica").WriteAsync("binary", value);
+
+        Assert.Equal("a\uFFFDb", (await _api.GetAsync("/cache?key=binary")).GetProperty("value").GetString());
     }
 
-    private static async Task<ReadOnlyMemory<byte>?> ReadAsync(RequestBody body, byte[] bytes, int maxBytes, bool hasContentLength)
+    private async Task<(HttpStatusCode Status, JsonElement Body)> PostAsync(string type, string body)
     {
-        var context =
-            new DefaultHttpContext { Request = { Body = new MemoryStream(bytes), ContentLength = hasContentLength ? bytes.Length : null } };
-        return await body.ReadAsync(context.Request, maxBytes, default);
+        using var request = new HttpRequestMessage(HttpMethod.Post, Route)
+        {
+            Content = new ByteArrayContent(Encoding.Latin1.GetBytes(body)) { Headers = { { "Content-Type", type } } },
+            Headers = { ExpectContinue = true },
+        };
+        using var response = await _api.Client.SendAsync(request);
+        return (response.StatusCode, await response.Content.ReadFromJsonAsync<JsonElement>());
+    }
+
+    /// <summary>Runs the API in the Production environment, in which ASP.NET Core doesn't explain binding errors by default.</summary>
+    public sealed class Server : IAsyncLifetime
+    {
+        private RedisProcess _redis = null!;
+
+        internal RunningApi Api { get; private set; } = null!;
+
+        public async Task InitializeAsync()
+        {
+            _redis = await RedisProcess.StartAsync();
+            Api = new(
+                new Dictionary<string, string> { ["ConnectionStrings:master-replica"] = $"{_redis.Endpoint}" },
+                host => host.UseEnvironment("Production"));
+        }
+
+        public async Task DisposeAsync()
+        {
+            await Api.DisposeAsync();
+            await _redis.DisposeAsync();
+        }
     }
 }

@@ -37,7 +37,7 @@ public sealed class OpenApiTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("/cache", "get", "200 400 404 409 503")]
-    [InlineData("/{mode}/cache", "post", "200 400 415 503")]
+    [InlineData("/{mode}/cache", "post", "200 400 413 415 503")]
     [InlineData("/fillcluster", "post", "200 400 503")]
     [InlineData("/health", "get", "200 503")]
     public void A_route_documents_its_status_codes(string path, string method, string statuses)

@@ -1,0 +1,31 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace ApiService.Json;
+
+/// <summary>Converts between a Redis value and a JSON string. Using a .NET string in between would triple the memory.</summary>
+internal sealed class RedisValueConverter : JsonConverter<ReadOnlyMemory<byte>>
+{
+    /// <summary>The bytes to write at a time, which fit in a 64 KB buffer. A value can have 512 MB, but one write only 166 MB.</summary>
+    private const int SegmentBytes = 60_000;
+
+    public override ReadOnlyMemory<byte> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        // Make the text contiguous first. Otherwise, CopyString rents a buffer of the same size, which each thread then keeps.
+        var text = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(JsonElement.ParseValue(ref reader)));
+        text.Read();
+        var value = new byte[text.ValueSpan.Length];
+        return value.AsMemory(0, text.CopyString(value));
+    }
+
+    public override void Write(Utf8JsonWriter writer, ReadOnlyMemory<byte> value, JsonSerializerOptions options)
+    {
+        for (; value.Length > SegmentBytes; value = value[SegmentBytes..])
+        {
+            writer.WriteStringValueSegment(value.Span[..SegmentBytes], isFinalSegment: false);
+        }
+
+        writer.WriteStringValueSegment(value.Span, isFinalSegment: true);
+    }
+}
