@@ -1,3 +1,5 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using Microsoft.Extensions.Configuration;
 
 namespace RedisTopologies.Hosting.Drills.CommandLine;
@@ -12,21 +14,27 @@ internal sealed class DrillCommandLine
     private static readonly string[] LateSections = ["Parameters", "ConnectionStrings", "Logging", "DcpPublisher"];
 
     private readonly string[] _args;
-    private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
+    private readonly ParseResult _options;
     private readonly List<string> _hostArguments = [];
 
-    private DrillCommandLine(string[] args) => _args = args;
+    private DrillCommandLine(string[] args)
+    {
+        _args = args;
+        string[] tokens = [.. args.Where(one => one != "--").Select(ProtectSetting)];
+        _options = DrillOptionParser.Parse(tokens);
+        ReadOtherArguments(tokens);
+    }
 
     /// <summary>Gets the name of the Redis resource, or null if it was omitted.</summary>
-    public string? Resource => _values.GetValueOrDefault(OptionNames.Drill) is { Length: > 0 } name ? name : null;
+    public string? Resource { get; private set; }
 
-    public string? ReportDirectory => _values.GetValueOrDefault(OptionNames.ReportDirectory);
+    public string? ReportDirectory => GetValue(OptionNames.ReportDirectory);
 
-    public bool HasFullReport { get; private set; }
+    public bool HasFullReport => _options.GetValue<bool>($"--{OptionNames.FullReport}");
 
     public TimeSpan StartTimeout { get; private set; } = StartTime.Default;
 
-    public DrillArguments Arguments => DrillArguments.Read(_values.GetValueOrDefault);
+    public DrillArguments Arguments => DrillArguments.Read(GetValue);
 
     public IReadOnlyList<string> HostArguments => _hostArguments;
 
@@ -40,16 +48,8 @@ internal sealed class DrillCommandLine
     public static DrillCommandLine Parse(string[] args)
     {
         var line = new DrillCommandLine(args);
-        var rest = new Queue<string>(args.Where(one => one != "--"));
-        while (rest.TryDequeue(out var argument))
-        {
-            line.Read(argument, rest);
-        }
-
         line.Arguments.ApplyTo(new());
-        var isFull = line._values.GetValueOrDefault(OptionNames.FullReport);
-        DrillArguments.Apply(OptionNames.FullReport, isFull, "true or false", text => line.HasFullReport = bool.Parse(text));
-        var timeout = line._values.GetValueOrDefault(OptionNames.StartTimeout);
+        var timeout = line.GetValue(OptionNames.StartTimeout);
         DrillArguments.Apply(OptionNames.StartTimeout, timeout, "a time from 1s to 60m, such as 10m", text => line.StartTimeout =
             DrillArguments.ParseTime(text) is { TotalSeconds: >= 1 } time && time <= StartTime.Max ? time : throw new FormatException());
         return line;
@@ -68,35 +68,38 @@ internal sealed class DrillCommandLine
             : lost;
     }
 
-    private static string? TakeIf(Queue<string> rest, Func<string, bool> isValue) =>
-        rest.TryPeek(out var next) && !next.StartsWith("--", StringComparison.Ordinal) && isValue(next) ? rest.Dequeue() : null;
+    /// <summary>Capitalizes a setting such as <c>--jobs:count</c>, which the parser would read as an option and its value.</summary>
+    private static string ProtectSetting(string argument) =>
+        OptionNames.All.Any(one => argument.StartsWith($"--{one.Name}:", StringComparison.Ordinal))
+            ? argument[..3].ToUpperInvariant() + argument[3..]
+            : argument;
 
-    private void Read(string argument, Queue<string> rest)
+    /// <summary>Returns the values of an option, separated by commas, or null if the option is absent.</summary>
+    private string? GetValue(string name) => _options.GetResult($"--{name}") is OptionResult { Implicit: false } option
+        ? string.Join(',', option.Tokens.Select(token => token.Value).DefaultIfEmpty(bool.TrueString))
+        : null;
+
+    /// <summary>Divides the arguments that aren't options into the name of the resource and the AppHost's own arguments.</summary>
+    private void ReadOtherArguments(string[] tokens)
     {
-        var parts = argument.Split('=', 2);
-        var (key, value) = (parts[0], parts.ElementAtOrDefault(1));
-        if (HasDrill([key]))
+        var (rest, followsDrill) = (new Queue<string>(_options.UnmatchedTokens), false);
+        while (rest.TryDequeue(out var argument))
         {
-            Add(OptionNames.Drill, value ?? TakeIf(rest, next => !next.Contains('=')) ?? string.Empty);
-        }
-        else if (OptionNames.Find(key) is { } input)
-        {
-            value ??= input.IsSwitch ? TakeIf(rest, next => bool.TryParse(next, out _)) ?? bool.TrueString : TakeIf(rest, _ => true);
-
-            // An unset shell variable mustn't remove a budget.
-            Add(input.Name, !string.IsNullOrWhiteSpace(value)
-                ? value
-                : throw new DistributedApplicationException($"{key} needs a value, as in '--{input.Name} {input.Example ?? "true"}'."));
-        }
-        else
-        {
-            OptionNames.ThrowIfMistaken(key, hasValue: value is not null, followsDrill: _values.ContainsKey(OptionNames.Drill));
-            _hostArguments.Add(argument);
-            _hostArguments.AddRange(value is null && key is ['-' or '/', ..] && TakeIf(rest, _ => true) is { } next ? [next] : []);
+            var parts = argument.Split('=', 2);
+            var (key, value) = (parts[0], parts.ElementAtOrDefault(1));
+            var precedesValue = value is null && rest.TryPeek(out var next) && next is not ['-', '-', ..]
+                && tokens.AsSpan().IndexOf([argument, next]) >= 0;
+            if (HasDrill([key]))
+            {
+                value ??= precedesValue && !rest.Peek().Contains('=') ? rest.Dequeue() : null;
+                Resource = value is "" ? null : value;
+                followsDrill = followsDrill ? throw new DistributedApplicationException($"{key} can be specified only once.") : true;
+            }
+            else
+            {
+                OptionNames.ThrowIfMistaken(key, hasValue: value is not null, followsDrill);
+                _hostArguments.AddRange(precedesValue && key is ['-' or '/', ..] ? [argument, rest.Dequeue()] : [argument]);
+            }
         }
     }
-
-    private void Add(string name, string value) => _values[name] = !_values.TryGetValue(name, out var earlier) ? value
-        : OptionNames.IsList(name) ? $"{earlier},{value}"
-        : throw new DistributedApplicationException($"--{name} can be specified only once.");
 }

@@ -11,16 +11,16 @@ internal static class OptionNames
     /// <summary>The number of letters in an option's name for each typing error that is recognized.</summary>
     private const int LettersPerError = 4;
 
-    private static readonly DrillInput[] All =
+    /// <summary>The lowercase arguments that .NET and Aspire read, apart from those that start with <c>dcp-</c>.</summary>
+    private static readonly string[] HostNames = ["environment", "contentRoot", "applicationName", "urls", "operation", "log-level"];
+
+    public static IReadOnlyList<DrillInput> All { get; } =
     [
         .. DrillArguments.Inputs,
         new(FullReport, "Full report", "Prints the whole report instead of a summary that fits on one screen."),
         new(ReportDirectory, "Report directory", "The directory for the HTML, JSON, JUnit, and Markdown reports.", "TestResults"),
         new(StartTimeout, "Start timeout", "How long the application may take to start.", "5m"),
     ];
-
-    /// <summary>The lowercase arguments that .NET and Aspire read, apart from those that start with <c>dcp-</c>.</summary>
-    private static readonly string[] HostNames = ["environment", "contentRoot", "applicationName", "urls", "operation", "log-level"];
 
     public static string Help => $"""
         Usage: dotnet run --project <AppHost> -- [AppHost arguments] --drill [resource] [options]
@@ -41,8 +41,6 @@ internal static class OptionNames
           3  An argument is invalid, or the application didn't start.
         """;
 
-    public static DrillInput? Find(string key) => Array.Find(All, one => key.Equals($"--{one.Name}", StringComparison.OrdinalIgnoreCase));
-
     public static bool IsList(string name) => name is "requests" or "scenarios" or "accept" or "delete-keys" or "jobs";
 
     /// <summary>Throws if an unknown argument resembles an option, or follows <c>--drill</c> and doesn't look like a setting.</summary>
@@ -52,7 +50,7 @@ internal static class OptionNames
     public static void ThrowIfMistaken(string key, bool hasValue, bool followsDrill)
     {
         var name = key.TrimStart('-');
-        if (Array.Find(All, one => Resembles(name, one.Name)) is { } intended)
+        if (All.FirstOrDefault(one => Resembles(name, one.Name)) is { } intended)
         {
             throw new DistributedApplicationException($"'{key}' isn't an option of a drill. Did you mean '--{intended.Name}'?");
         }

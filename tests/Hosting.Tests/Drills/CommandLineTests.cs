@@ -24,6 +24,16 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    public void Response_files_and_colons_have_no_special_meaning()
+    {
+        var line = Parse("@missing --jobs:count=3 --drill=cache --requests @shop.http --full-report");
+
+        Assert.Equal(("cache", true), (line.Resource, line.HasFullReport));
+        Assert.Equal(new(Requests: "@shop.http"), line.Arguments);
+        Assert.Equal("@missing --jobs:count=3", string.Join(' ', line.HostArguments), ignoreCase: true);
+    }
+
+    [Fact]
     public void A_setting_that_follows_a_switch_is_restored_or_rejected()
     {
         Assert.Empty(Parse("--drill cache --Mode ci --discover").FindLostSettings());
@@ -40,8 +50,17 @@ public sealed class CommandLineTests
     [InlineData("--drill cache max-errors=1%", "'--max-errors'")]
     [InlineData("--drill --p99 1s", "before --drill")]
     [InlineData("--drill --max-errors --discover", "needs a value")]
-    [InlineData("--drill --max-errors=", "needs a value")]
-    [InlineData("--drill --max-errors 1% --max-errors 9%", "only once")]
+    [InlineData("--drill --max-errors=", "--max-errors")]
+    [InlineData("--drill --max-errors= 1%", "needs a value")]
+    [InlineData("--drill --max-errors", "--max-errors")]
+    [InlineData("--drill --requests /a --requests", "--requests")]
+    [InlineData("--drill --requests --Mode ci", "--requests needs a value")]
+    [InlineData("--drill --yes=", "--yes needs a value")]
+    [InlineData("--yes=no --drill", "--yes needs a value")]
+    [InlineData("--drill --yes false --yes", "--yes can be specified only once")]
+    [InlineData("--drill --max-errors 1% --max-errors 9%", "--max-errors")]
+    [InlineData("--drill a --drill b", "only once")]
+    [InlineData("--drill --scenarios outage failover", "commas")]
     [InlineData("--drill --max-errors 1", "percentage")]
     [InlineData("--drill --requests /a api:/b?c=d", "commas")]
     [InlineData("--drill --start-timeout 0s", "1s")]
