@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text;
+using Microsoft.AspNetCore.Mvc.Formatters;
 
 namespace RedisTopologies.Hosting.Drills.Requests;
 
@@ -41,9 +42,10 @@ internal sealed class Visitor(bool keepsCookies = true)
         var stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         var length = await stream.ReadAtLeastAsync(buffer.Memory[..MaxBodyLength], MaxBodyLength, false, cancellationToken)
             .ConfigureAwait(false);
+        var encoding = MediaType.GetEncoding(response.Content.Headers.ContentType?.ToString() ?? "*/*") ?? Encoding.UTF8;
         return new(request.RequestUri!, response)
         {
-            Body = Encoding.UTF8.GetString(buffer.Memory.Span[..length]).TrimStart('\uFEFF'),
+            Body = encoding.GetString(buffer.Memory.Span[..length]).TrimStart('\uFEFF'),
             IsTruncated = length == MaxBodyLength,
         };
     }

@@ -40,6 +40,19 @@ public sealed class CrawlerTests
     }
 
     [Theory]
+    [InlineData("iso-8859-1", "iso-8859-1")]
+    [InlineData("\"utf-16\"", "utf-16")]
+    [InlineData("klingon", "utf-8")]
+    public async Task A_page_is_decoded_with_its_charset(string charset, string encoding)
+    {
+        var page = System.Text.Encoding.GetEncoding(encoding).GetBytes("<a href=/café>A</a>");
+
+        await CrawlAsync(request => request.Path == "/" ? Results.Bytes(page, $"text/html; charset={charset}") : Results.NotFound());
+
+        Assert.Contains("GET /café", _received.Select(Uri.UnescapeDataString));
+    }
+
+    [Theory]
     [InlineData(null, "GET /", "GET /home")]
     [InlineData("/orders/{id}?do=view", "GET /", "GET /home", "GET /orders/5?do=view")]
     [InlineData("/stock/{sku}", "GET /", "GET /home", "GET /stock/1")]
