@@ -1,4 +1,4 @@
-using System.Globalization;
+using RedisTopologies.Hosting.Control.Statistics;
 
 namespace RedisTopologies.Hosting.Experiments;
 
@@ -31,7 +31,7 @@ internal readonly record struct NodeActivity(long WriteCalls, long UnsavedChange
     /// <summary>Parses the <c>persistence</c>, <c>stats</c> and <c>commandstats</c> sections of an <c>INFO</c> reply.</summary>
     public static NodeActivity Parse(IReadOnlyDictionary<string, string> info, IReadOnlyDictionary<string, CommandShape> shapes)
     {
-        long Get(string field) => ParseNumber(info.GetValueOrDefault(field));
+        long Get(string field) => info.GetNumber(field);
         long CountCalls(Func<string, bool> include) => GetCommands(info).Where(include).Sum(name => ParseCalls(info[CommandPrefix + name]));
         return new(
             CountCalls(name => shapes.GetValueOrDefault(name).Access == CommandAccess.Write),
@@ -60,12 +60,9 @@ internal readonly record struct NodeActivity(long WriteCalls, long UnsavedChange
     private static long GetGrowth(long before, long after) => after >= before ? after - before : after;
 
     /// <summary>Returns the successful calls in a value such as <c>calls=21,usec=175,rejected_calls=0,failed_calls=1</c>.</summary>
-    private static long ParseCalls(string statistics) => statistics.Split(',').Sum(field => field.Split('=') switch
+    private static long ParseCalls(string statistics)
     {
-        ["calls", var count] => ParseNumber(count),
-        ["failed_calls", var count] => -ParseNumber(count),
-        _ => 0,
-    });
-
-    private static long ParseNumber(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
+        var fields = ReplyFields.ParseList(statistics);
+        return fields.GetNumber("calls") - fields.GetNumber("failed_calls");
+    }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using RedisLib;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Control.Lifecycle;
@@ -61,13 +60,8 @@ internal static class FillCommand
 
     private static string FormatTable(FillResult result, TopologyController controller, TimeSpan elapsed)
     {
-        var text = new StringBuilder("| primary | slots | keys |\n| --- | --- | --- |\n");
-        foreach (var share in result.Masters)
-        {
-            var slots = string.Join(' ', share.Slots);
-            text.Append(CultureInfo.InvariantCulture, $"| {controller.GetName(share.Master)} | {slots} | {share.Count:N0} |\n");
-        }
-
-        return text.Append(CultureInfo.InvariantCulture, $"\n{result.Count:N0} keys in {elapsed.TotalSeconds:0.0} s.\n").ToString();
+        var table = MarkdownTable.Write(["primary", "slots", "keys"], result.Masters.Select(share => (string[])
+            [controller.GetName(share.Master), string.Join(' ', share.Slots), share.Count.ToString("N0", CultureInfo.InvariantCulture)]));
+        return string.Create(CultureInfo.InvariantCulture, $"{table}\n{result.Count:N0} keys in {elapsed.TotalSeconds:0.0} s.\n");
     }
 }

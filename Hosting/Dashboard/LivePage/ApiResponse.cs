@@ -24,7 +24,6 @@ internal sealed record ApiResponse(int Status, object Body)
     public Task WriteAsync(HttpContext context)
     {
         context.Response.StatusCode = Status;
-        context.Response.ContentType = "application/json; charset=utf-8";
-        return JsonSerializer.SerializeAsync(context.Response.Body, Body, Json, context.RequestAborted);
+        return context.Response.WriteAsJsonAsync(Body, Json, context.RequestAborted);
     }
 }

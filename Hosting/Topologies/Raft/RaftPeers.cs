@@ -1,4 +1,5 @@
 using RedisLib;
+using RedisTopologies.Hosting.Control.Statistics;
 
 namespace RedisTopologies.Hosting.Topologies.Raft;
 
@@ -22,9 +23,8 @@ internal static class RaftPeers
     public static string? GetClientAddress(IReadOnlyDictionary<string, string> info, string? id) =>
         ParsePeers(info).FirstOrDefault(peer => peer["id"] == id)?["client"];
 
-    private static IEnumerable<Dictionary<string, string>> ParsePeers(IReadOnlyDictionary<string, string> info) => info
+    private static IEnumerable<IReadOnlyDictionary<string, string>> ParsePeers(IReadOnlyDictionary<string, string> info) => info
         .Where(line => line.Key.StartsWith(PeerPrefix, StringComparison.Ordinal) && char.IsAsciiDigit(line.Key[^1]))
         .OrderBy(line => line.Key, StringComparer.Ordinal)
-        .Select(line => line.Value.Split(',').Select(field => field.Split('=', 2))
-            .ToDictionary(field => field[0], field => field[^1], StringComparer.Ordinal));
+        .Select(line => ReplyFields.ParseList(line.Value));
 }
