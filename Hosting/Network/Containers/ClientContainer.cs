@@ -103,8 +103,8 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
             if (await TryStartForwarderAsync().ConfigureAwait(false) is null)
             {
                 // The engine's own wait command can miss a fast restart.
-                await ProcessRunner.WaitAsync(Machine.ContainerRuntime.Command, [.. GetExecArguments(), "--wait"], stopping)
-                    .ConfigureAwait(false);
+                string[] wait = [Machine.ContainerRuntime.Command, .. GetExecArguments(), "--wait"];
+                await ProcessRunner.Default.RunAsync(wait, directory: null, Timeout.InfiniteTimeSpan, stopping).ConfigureAwait(false);
                 if (_state == KnownResourceStates.Running)
                 {
                     _needsForwarder = true;
@@ -155,6 +155,6 @@ internal sealed class ClientContainer(IResource resource, ResourceNotificationSe
 
     private string GetContainerName() => notifications.TryGetCurrentState(resource.Name, out var now) ? now.ResourceId : resource.Name;
 
-    private static ProcessRunner.Result RunEngine(params string[] arguments) =>
+    private static ProcessResult RunEngine(params string[] arguments) =>
         ProcessRunner.Run(ExecTimeout, Machine.ContainerRuntime.Command, arguments);
 }

@@ -3,74 +3,67 @@ using System.Diagnostics;
 
 namespace RedisTopologies.Hosting.Planning.LocalMachine;
 
-/// <summary>Runs commands, such as those of the container engine, and captures their output.</summary>
-internal static class ProcessRunner
+/// <summary>Runs commands such as docker and kubectl, and captures their output. Deployment tests register a subclass.</summary>
+internal class ProcessRunner
 {
-    /// <summary>
-    /// Represents the result of running a command. <see cref="ExitCode"/> is null if the command couldn't be started or timed out.
-    /// </summary>
-    internal readonly record struct Result(int? ExitCode, string Output, string Error)
-    {
-        public bool Succeeded => ExitCode == 0;
-    }
+    public static ProcessRunner Default { get; } = new();
 
-    public static Result Run(TimeSpan timeout, string command, params string[] arguments) =>
+    /// <summary>Gets the command of the container runtime that <c>ASPIRE_CONTAINER_RUNTIME</c> selects or that was detected.</summary>
+    public virtual string ContainerCommand => Machine.ContainerRuntime.Command;
+
+    /// <inheritdoc cref="RunIn"/>
+    public static ProcessResult Run(TimeSpan timeout, string command, params string[] arguments) =>
         RunIn(directory: null, timeout, command, arguments);
 
-    public static Result RunIn(string? directory, TimeSpan timeout, string command, params string[] arguments)
+    /// <summary>Runs a command synchronously. The result has only the first line of the standard error.</summary>
+    public static ProcessResult RunIn(string? directory, TimeSpan timeout, string command, params string[] arguments)
     {
-        var start = new ProcessStartInfo(command, arguments)
+        // Unlike Process.WaitForExit, blocking on a task makes the thread pool add threads quickly.
+        var result = Default.RunAsync([command, .. arguments], directory, timeout, CancellationToken.None).GetAwaiter().GetResult();
+        return result with { Error = result.Error.Split('\n')[0].TrimEnd() };
+    }
+
+    /// <summary>Runs a command until it exits or times out.</summary>
+    /// <param name="command">The executable, followed by its arguments.</param>
+    /// <param name="directory">The working directory, or null to use the current directory.</param>
+    /// <param name="timeout">The time after which the process is killed.</param>
+    /// <param name="cancellationToken">A token that kills the process when canceled.</param>
+    public virtual async Task<ProcessResult> RunAsync(
+        IReadOnlyList<string> command, string? directory, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var process = new Process();
+        process.StartInfo = new(command[0], command.Skip(1))
         {
             WorkingDirectory = directory,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            UseShellExecute = false,
         };
         try
         {
-            using var process = Process.Start(start);
-            if (process is null)
-            {
-                return new(null, string.Empty, $"{command} could not be started");
-            }
+            process.Start();
 
-            var output = ReadUntilExitAsync(process, process.StandardOutput);
-            var error = ReadUntilExitAsync(process, process.StandardError);
-
-            // Use Task.Wait instead of Process.WaitForExit to avoid thread pool starvation.
-            // The thread pool adds threads faster when it detects that a thread is blocked on a task.
-            if (!Task.WhenAll(output, error).Wait(timeout))
-            {
-                process.Kill(entireProcessTree: true);
-                return new(null, string.Empty, $"{command} timed out after {timeout.TotalSeconds} s");
-            }
-
-            return new(process.ExitCode, output.GetAwaiter().GetResult().Trim(), FirstLine(error.GetAwaiter().GetResult()));
+            // Close standard input so that a tool that prompts for input fails instead of hanging.
+            process.StandardInput.Close();
+            var streams = await Task.WhenAll(ReadAsync(process, process.StandardOutput), ReadAsync(process, process.StandardError))
+                .WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
+            return new(process.ExitCode, streams[0].Trim(), streams[1].Trim());
         }
         catch (Win32Exception)
         {
-            return new(null, string.Empty, $"{command} is not installed");
+            return new(null, string.Empty, $"{command[0]} is not installed");
         }
-    }
-
-    /// <summary>Runs a command that prints little and has no time limit. Canceling the token kills it.</summary>
-    public static async Task WaitAsync(string command, string[] arguments, CancellationToken cancellationToken)
-    {
-        using var process = Process.Start(new ProcessStartInfo(command, arguments)
+        catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        })!;
-        var killing = cancellationToken.Register(() => process.Kill(entireProcessTree: true));
-        await using (killing.ConfigureAwait(false))
-        {
-            await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+            process.Kill(entireProcessTree: true);
+            cancellationToken.ThrowIfCancellationRequested();
+            return new(null, string.Empty, $"{command[0]} timed out after {timeout.TotalSeconds} s");
         }
     }
 
     /// <summary>Reads a stream and waits for the process on a dedicated thread, so that a busy thread pool can't cause a timeout.</summary>
-    private static Task<string> ReadUntilExitAsync(Process process, StreamReader stream) => Task.Factory.StartNew(
+    private static Task<string> ReadAsync(Process process, StreamReader stream) => Task.Factory.StartNew(
         () =>
         {
             var text = stream.ReadToEnd();
@@ -80,7 +73,13 @@ internal static class ProcessRunner
         CancellationToken.None,
         TaskCreationOptions.LongRunning,
         TaskScheduler.Default);
+}
 
-    private static string FirstLine(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-        .FirstOrDefault(string.Empty);
+/// <summary>Represents the result of running a command.</summary>
+/// <param name="ExitCode">The exit code, or null if the command couldn't be started or timed out.</param>
+/// <param name="Output">The standard output.</param>
+/// <param name="Error">The standard error, or the reason that there is no exit code.</param>
+internal sealed record ProcessResult(int? ExitCode, string Output, string Error)
+{
+    public bool Succeeded => ExitCode == 0;
 }

@@ -111,7 +111,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     /// <summary>
     /// Checks the result of a container runtime's <c>version</c> command. Returns the reason the runtime can't be used, or null if it can.
     /// </summary>
-    internal static string? ValidateRuntime(string command, ProcessRunner.Result result)
+    internal static string? ValidateRuntime(string command, ProcessResult result)
     {
         if (!result.Succeeded)
         {
@@ -130,7 +130,7 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     /// <summary>
     /// Checks the result of running a server with <c>--version</c>. Returns the reason the server can't be used, or null if it can.
     /// </summary>
-    internal static string? ValidateServer(string command, ProcessRunner.Result result)
+    internal static string? ValidateServer(string command, ProcessResult result)
     {
         if (!result.Succeeded)
         {

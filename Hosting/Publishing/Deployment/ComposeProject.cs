@@ -1,4 +1,5 @@
 using System.Globalization;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
@@ -49,7 +50,7 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
         tools.RunAsync([Engine, "inspect", "--format", VariablesFormat, container.Id]);
 
     /// <summary>Runs a command in the container of a service.</summary>
-    public Task<CommandResult> ExecuteAsync(string service, IReadOnlyList<string> command) =>
+    public Task<ProcessResult> ExecuteAsync(string service, IReadOnlyList<string> command) =>
         tools.TryAsync([.. compose, "--project-name", name, "exec", "-T", service, .. command], directory: folder);
 
     /// <summary>Stops and removes containers. Their named volumes are kept.</summary>

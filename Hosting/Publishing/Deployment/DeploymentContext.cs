@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration.UserSecrets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 
 // The pipeline API is experimental, but it's the only way to extend 'aspire deploy'.
@@ -29,7 +30,7 @@ internal sealed class DeploymentContext(IDistributedApplicationBuilder builder, 
 
     public DeploymentSettings Settings => new(Configuration);
 
-    public DeploymentTools Tools { get; } = new(step.Services.GetService<CommandRunner>() ?? new CommandRunner(), step.CancellationToken);
+    public DeploymentTools Tools { get; } = new(step.Services.GetService<ProcessRunner>() ?? ProcessRunner.Default, step.CancellationToken);
 
     /// <summary>
     /// Gets the time provider used for polling. Tests can override it by registering a keyed service with this type as the key.

@@ -1,9 +1,10 @@
 using System.Text;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Runs command-line tools during a deployment and converts their failures to exceptions, with secrets masked.</summary>
-internal sealed class DeploymentTools(CommandRunner runner, CancellationToken cancellationToken)
+internal sealed class DeploymentTools(ProcessRunner runner, CancellationToken cancellationToken)
 {
     /// <summary>The timeout for commands that only query state.</summary>
     public static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(1);
@@ -20,7 +21,7 @@ internal sealed class DeploymentTools(CommandRunner runner, CancellationToken ca
     public void AddSecret(string value) => _secrets.UnionWith([value, Convert.ToBase64String(Encoding.UTF8.GetBytes(value))]);
 
     /// <summary>Runs a command and returns its result without throwing if the command fails.</summary>
-    public Task<CommandResult> TryAsync(IReadOnlyList<string> command, TimeSpan? timeout = null, string? directory = null) =>
+    public Task<ProcessResult> TryAsync(IReadOnlyList<string> command, TimeSpan? timeout = null, string? directory = null) =>
         runner.RunAsync(command, directory, timeout ?? QueryTimeout, cancellationToken);
 
     /// <summary>Runs a command and returns the lines of its output.</summary>
@@ -34,7 +35,7 @@ internal sealed class DeploymentTools(CommandRunner runner, CancellationToken ca
     }
 
     /// <summary>Returns the last lines of a command's output, with secrets masked.</summary>
-    public string FormatOutput(CommandResult result)
+    public string FormatOutput(ProcessResult result)
     {
         var text = _secrets.OrderByDescending(secret => secret.Length)
             .Aggregate($"{result.Output}\n{result.Error}", (output, secret) => output.Replace(secret, "***", StringComparison.Ordinal));

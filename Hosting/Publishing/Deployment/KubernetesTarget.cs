@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
@@ -131,7 +132,7 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
     }
 
     /// <summary>Runs the check for a completed resize. If the user isn't allowed to, the nodes finish the resize unobserved.</summary>
-    private async Task<CommandResult> CheckSizeAsync(string node, IReadOnlyList<string> command)
+    private async Task<ProcessResult> CheckSizeAsync(string node, IReadOnlyList<string> command)
     {
         var result = await Context.Tools.TryAsync(Kubectl(["exec", node, "--container=redis", "--", .. command])).ConfigureAwait(false);
         if (result.Succeeded || !result.Error.Contains("forbidden", StringComparison.OrdinalIgnoreCase))
@@ -140,7 +141,7 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
         }
 
         LogExecForbidden(Context.Logger, node);
-        return result with { Succeeded = true };
+        return result with { ExitCode = 0 };
     }
 
     [LoggerMessage(112, LogLevel.Warning, "The deployment doesn't wait for a resize, because you aren't allowed to run commands in {Pod}. "

@@ -1,3 +1,5 @@
+using RedisTopologies.Hosting.Planning.LocalMachine;
+
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>Waits until the nodes of a deployed topology report that it has the published size.</summary>
@@ -12,7 +14,7 @@ internal static class ResizeProgress
     /// <param name="runInNode">Runs a command in the container of the node that has the specified name.</param>
     /// <exception cref="DistributedApplicationException">The resize didn't finish within the deployment timeout.</exception>
     public static Task WaitAsync(
-        DeploymentContext context, TopologyDeployment topology, Func<string, IReadOnlyList<string>, Task<CommandResult>> runInNode) =>
+        DeploymentContext context, TopologyDeployment topology, Func<string, IReadOnlyList<string>, Task<ProcessResult>> runInNode) =>
         topology.Shape is not { } shape ? Task.CompletedTask : context.ReportAsync($"Checking {topology.Topology.Name}", async () =>
         {
             var start = context.Time.GetTimestamp();

@@ -92,17 +92,17 @@ public sealed class RuntimeDecisionTests
     [InlineData("28.2.2 20.10.24", null)]
     [InlineData("20.10.24 20.10.24", "the docker client is older than version 25, which Aspire needs")]
     public void An_old_Docker_client_or_a_Windows_engine_is_unusable(string versions, string? problem) =>
-        Assert.Equal(problem, RuntimeDecision.ValidateRuntime("docker", new ProcessRunner.Result(0, versions, string.Empty)));
+        Assert.Equal(problem, RuntimeDecision.ValidateRuntime("docker", new ProcessResult(0, versions, string.Empty)));
 
     [Fact]
     public void A_container_runtime_whose_engine_is_not_running_is_unusable() => Assert.Equal(
         "docker isn't responding",
-        RuntimeDecision.ValidateRuntime("docker", new ProcessRunner.Result(1, string.Empty, string.Empty)));
+        RuntimeDecision.ValidateRuntime("docker", new ProcessResult(1, string.Empty, string.Empty)));
 
     [Fact]
     public void A_container_runtime_that_is_not_installed_is_unusable() => Assert.Equal(
         "podman is not installed",
-        RuntimeDecision.ValidateRuntime("podman", new ProcessRunner.Result(null, string.Empty, "podman is not installed")));
+        RuntimeDecision.ValidateRuntime("podman", new ProcessResult(null, string.Empty, "podman is not installed")));
 
     [Theory]
     [InlineData("Redis server v=7.0.15 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64", null)]
@@ -112,7 +112,7 @@ public sealed class RuntimeDecisionTests
         "redis-server is version 6, but version 7 or newer is required")]
     [InlineData("hello", "redis-server --version didn't report a Redis server version")]
     public void The_server_must_be_Redis_7_or_newer(string output, string? problem) =>
-        Assert.Equal(problem, RuntimeDecision.ValidateServer("redis-server", new ProcessRunner.Result(0, output, string.Empty)));
+        Assert.Equal(problem, RuntimeDecision.ValidateServer("redis-server", new ProcessResult(0, output, string.Empty)));
 
     private static Lazy<string?> None => new((string?)null);
 

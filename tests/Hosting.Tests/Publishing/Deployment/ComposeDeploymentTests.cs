@@ -104,7 +104,7 @@ public sealed class ComposeDeploymentTests : DeploymentTest
     public async Task Podman_needs_Docker_Compose_as_its_provider(bool succeeds, string version, string expected)
     {
         Tools.Engine = "podman";
-        Tools.Replies["podman compose version"] = new(succeeds, version, string.Empty);
+        Tools.Replies["podman compose version"] = new(succeeds ? 0 : 1, version, string.Empty);
 
         AssertContains(expected, await DeployAsync(Compose));
         Assert.Empty(Tools.Started);

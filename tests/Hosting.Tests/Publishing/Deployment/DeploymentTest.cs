@@ -1,5 +1,6 @@
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing.Deployment;
 
 #pragma warning disable ASPIREPIPELINES003
@@ -41,7 +42,7 @@ public abstract class DeploymentTest : IDisposable
             step,
             builder =>
             {
-                builder.Services.AddSingleton<CommandRunner>(Tools).AddSingleton<IResourceContainerImageManager>(Tools)
+                builder.Services.AddSingleton<ProcessRunner>(Tools).AddSingleton<IResourceContainerImageManager>(Tools)
                     .AddKeyedSingleton<TimeProvider>(typeof(DeploymentContext), new SkippingTime());
                 Application(builder);
             },

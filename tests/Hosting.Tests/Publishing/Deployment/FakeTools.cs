@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting.Publishing;
-using RedisTopologies.Hosting.Publishing.Deployment;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 
 #pragma warning disable ASPIREPIPELINES003
 
 namespace Hosting.Tests.Publishing.Deployment;
 
 /// <summary>Simulates docker, Docker Compose, kubectl and Aspire's image builder, and records each call.</summary>
-internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
+internal sealed class FakeTools : ProcessRunner, IResourceContainerImageManager
 {
     private readonly ConcurrentQueue<string> _commands = [];
 
@@ -23,7 +23,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     /// <summary>
     /// Gets the canned results, keyed by a substring of the command line. A matching result takes precedence over the simulation.
     /// </summary>
-    public Dictionary<string, CommandResult> Replies { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, ProcessResult> Replies { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Gets or sets the command of the simulated container engine.</summary>
     public string Engine { get; set; } = "docker";
@@ -39,13 +39,13 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
     public IEnumerable<string> Started => Commands.Where(command => command.Contains(" up ", StringComparison.Ordinal))
         .Select(command => string.Join(' ', ParseServices(command)));
 
-    public static CommandResult Success(string output = "") => new(true, output, string.Empty);
+    public static ProcessResult Success(string output = "") => new(0, output, string.Empty);
 
-    public static CommandResult Failure(string error = "") => new(false, string.Empty, error);
+    public static ProcessResult Failure(string error = "") => new(1, string.Empty, error);
 
     public void ClearCommands() => _commands.Clear();
 
-    public override Task<CommandResult> RunAsync(
+    public override Task<ProcessResult> RunAsync(
         IReadOnlyList<string> command, string? directory, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var line = string.Join(' ', command);
@@ -67,7 +67,7 @@ internal sealed class FakeTools : CommandRunner, IResourceContainerImageManager
 
     private static IEnumerable<string> ParseServices(string up) => up.Split(" up ")[1].Split(' ').Where(word => word[0] != '-');
 
-    private CommandResult Simulate(string line)
+    private ProcessResult Simulate(string line)
     {
         switch (line.Split(' ').Where(word => !word.StartsWith("--namespace=", StringComparison.Ordinal)).ToArray())
         {
