@@ -12,9 +12,8 @@ public sealed class ExampleTests
     {
         var tested = Repository.Read("tests/Testing.Tests/BrowserJourneyTests.cs").Split("// The documented journey")[1];
         var lines = tested.Replace("\n        ", "\n", StringComparison.Ordinal).Split('\n')[1..^1];
-        var guides = Repository.Files.Where(file => file.StartsWith("docs/guides/", StringComparison.Ordinal));
 
         Assert.NotEmpty(lines);
-        Assert.Contains(guides, guide => Repository.Read(guide).Contains(string.Join('\n', lines), StringComparison.Ordinal));
+        Assert.Contains(string.Join('\n', lines), Repository.Read("docs/reference/drills.md"), StringComparison.Ordinal);
     }
 }
