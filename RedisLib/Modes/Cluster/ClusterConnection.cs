@@ -53,9 +53,15 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
     protected override async ValueTask<TopologyDescription> DescribeNodesAsync(CancellationToken cancellationToken)
     {
         var known = Volatile.Read(ref _known);
-        var endpoints = known.Count > 0 ? known : Options.Endpoints;
+        if (known.Count == 0)
+        {
+            // The first refresh hasn't finished, and the configured endpoints may be only some of the nodes.
+            var (map, responses) = await ReadMapAsync(Options.Endpoints.Select(Nodes.Get), cancellationToken).ConfigureAwait(false);
+            known = map.Shards.Count > 0 ? ClusterMapReader.GetKnownNodes(map, responses) : Options.Endpoints;
+        }
+
         return ClusterHealthEvaluator.Describe(await ClusterNodeReport.ReadAsync(
-            endpoints.Select(Nodes.Get), Roles, QueryTimeout, cancellationToken).ConfigureAwait(false));
+            known.Select(Nodes.Get), Roles, QueryTimeout, cancellationToken).ConfigureAwait(false));
     }
 
     public ValueTask<FillResult> FillAsync(int count, CancellationToken cancellationToken = default) =>

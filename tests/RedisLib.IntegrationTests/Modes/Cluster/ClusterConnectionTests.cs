@@ -20,6 +20,16 @@ public sealed class ClusterConnectionTests
     }
 
     [Fact]
+    public async Task A_new_connection_with_one_endpoint_describes_every_shard()
+    {
+        await using var topology = await FormedTopology.CreateAsync(await ClusterServers.StartAsync(), TestTimeouts.WithLongTimeouts);
+        var options = FormedTopology.OptionsFor(topology.Servers).WithLongTimeouts();
+        await using var connection = RedisConnection.Create(options with { Endpoints = [options.Endpoints[0]] });
+
+        Assert.Equal(3, (await connection.DescribeAsync()).Masters.Count);
+    }
+
+    [Fact]
     public async Task Keys_are_written_to_the_masters_of_their_slots_and_read_from_their_replicas()
     {
         await using var topology = await FormedTopology.CreateAsync(
