@@ -1,4 +1,5 @@
 using System.Threading.RateLimiting;
+using ApiService.Problems;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Net.Http.Headers;
@@ -16,6 +17,9 @@ internal static class BodyLimits
 
     /// <summary>The number of large bodies that can wait. Kestrel buffers 1 MB of each.</summary>
     public const int MaxWaitingBodies = 64;
+
+    /// <summary>The time that a large body can wait, because a slow client can keep its turn for a long time.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     /// <summary>The accepted charsets. With any other, binding would silently replace invalid bytes, or fail with status 500.</summary>
     private static readonly string[] Charsets = ["utf-8", "iso-8859-1"];
@@ -50,19 +54,35 @@ internal static class BodyLimits
         var isLarge = start.Length >= LargeBodyBytes;
         context.Request.BodyReader.AdvanceTo(start.Start);
 
-        var limiter = context.RequestServices.GetRequiredService<ConcurrencyLimiter>();
-        using var turn = isLarge ? await limiter.AcquireAsync(1, context.RequestAborted) : null;
-        await (turn is { IsAcquired: false } ? RejectAsync(context) : next(context));
+        using var turn = isLarge ? await WaitForTurnAsync(context) : null;
+        await (isLarge && turn is not { IsAcquired: true } ? RejectAsync(context) : next(context));
+    }
+
+    /// <summary>Returns the result of waiting for a turn, or null if the wait timed out.</summary>
+    private static async Task<RateLimitLease?> WaitForTurnAsync(HttpContext context)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        timeout.CancelAfter(MaxWait);
+        try
+        {
+            return await context.RequestServices.GetRequiredService<ConcurrencyLimiter>().AcquireAsync(1, timeout.Token);
+        }
+        catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     private static Task RejectAsync(HttpContext context)
     {
+        const string reason = "Other large request bodies are being processed. Send fewer concurrent requests or smaller values.";
+        ProblemsLog.Busy(context.RequestServices.GetRequiredService<ILogger<FailureHandler>>(), context.Request.Method, reason);
         context.Response.Headers.RetryAfter = "1";
         return TypedResults.Problem(new ProblemDetails
         {
             Status = StatusCodes.Status503ServiceUnavailable,
             Title = "The service is overloaded",
-            Detail = $"{MaxWaitingBodies} large request bodies are already waiting. Send fewer concurrent requests or smaller values.",
+            Detail = reason,
             Extensions = { ["mayHaveBeenApplied"] = false },
         }).ExecuteAsync(context);
     }
