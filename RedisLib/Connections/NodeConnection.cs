@@ -287,7 +287,7 @@ public sealed class NodeConnection : IAsyncDisposable
                 case NodeLink.SendOutcome.Full when deadline.HasPassed:
                     throw new RedisConnectionException(
                         $"{Endpoint}: {link!.PendingCount} commands are pending and none received a reply within "
-                        + $"{_options.CommandTimeout.TotalMilliseconds:F0} ms (CommandTimeout, MaxPendingCommands)",
+                        + $"{_options.CommandTimeout.TotalMilliseconds:F0} ms (CommandTimeout)",
                         Endpoint,
                         mayHaveBeenApplied: false);
                 case NodeLink.SendOutcome.Full:

@@ -30,7 +30,8 @@ internal static class DrillOptionParser
                 .Concat(result.Tokens.Select(token => token.Value));
             if (!values.All(IsValue) || (!input.IsSwitch && result.Tokens.Count < result.IdentifierTokenCount))
             {
-                result.AddError($"{name} needs a value, as in '{name} {input.Example ?? "true"}'.");
+                result.AddError(
+                    input.IsSwitch ? $"{name} accepts only true or false." : $"{name} needs a value, as in '{name} {input.Example}'.");
             }
             else if (!isList && result.IdentifierTokenCount > 1)
             {

@@ -6,6 +6,9 @@ namespace RedisTopologies.Hosting.Planning.LocalMachine;
 /// <summary>Runs commands such as docker and kubectl, and captures their output. Deployment tests register a subclass.</summary>
 internal class ProcessRunner
 {
+    /// <summary>The error code for a missing file, on both Windows and Unix.</summary>
+    private const int FileNotFound = 2;
+
     public static ProcessRunner Default { get; } = new();
 
     /// <summary>Gets the command of the container runtime that <c>ASPIRE_CONTAINER_RUNTIME</c> selects or that was detected.</summary>
@@ -50,9 +53,10 @@ internal class ProcessRunner
                 .WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
             return new(process.ExitCode, streams[0].Trim(), streams[1].Trim());
         }
-        catch (Win32Exception)
+        catch (Win32Exception failure)
         {
-            return new(null, string.Empty, $"{command[0]} is not installed");
+            var isMissing = failure.NativeErrorCode == FileNotFound && (directory is null || Directory.Exists(directory));
+            return new(null, string.Empty, isMissing ? $"{command[0]} is not installed" : failure.Message);
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)
         {
