@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks that every public member that a release's user docs name still exists, or is named in this version's section of the upgrade guide.
+# Checks that every public member that a release's user docs name still exists, or is listed as removed in the upgrade guide.
+# That list is the first column of a table with the header 'Removed', in this version's section.
 # It compares the PublicAPI files, and the build checks that those files match the code.
 #   scripts/release/check-api.sh [COMMIT]    the default is the latest release
 set -euo pipefail
@@ -34,7 +35,11 @@ projects=$(sed -n 's|/PublicAPI\.Shipped\.txt$||p' <<<"$files")
 [ -n "$projects" ] || fail "$release isn't a commit with PublicAPI files."
 pages=$(grep -E '^(docs/.*\.md|([A-Z][^/]*/)?README\.md)$' <<<"$files" | grep -vE '^docs/(design/|upgrading\.md)' |
   while read -r page; do git show "$release:$page" | code_words; done)
-steps=$(awk -v heading="## Version ${version%.*}" '/^## / { is_current = $0 == heading } is_current' docs/upgrading.md | code_words)
+steps=$(awk -F '|' -v heading="## Version ${version%.*}" '
+  /^## / { is_current = $0 == heading }
+  !/^\|/ { is_table = 0 }
+  is_current && is_table { print $2 }
+  /^\| Removed \|/ { is_table = 1 }' docs/upgrading.md | code_words)
 
 for project in $projects; do
   released=$(git grep -hv '(forwarded, ' "$release" -- "$project/PublicAPI.*.txt" | remaining_members)
@@ -42,7 +47,7 @@ for project in $projects; do
   if [ -z "$broken" ]; then
     echo "$project has every member that the docs of $release name, or an upgrade step for it."
   else
-    printf '%s is missing these members, which the docs of %s name. Restore them, or add a step to docs/upgrading.md:\n%s\n' \
+    printf '%s is missing these members, which the docs of %s name. Restore them, or list them as removed in docs/upgrading.md:\n%s\n' \
       "$project" "$release" "$broken" >&2
     status=1
   fi
