@@ -4,6 +4,10 @@
 # The test projects that collect coverage.
 covering_projects='RaftNode.Tests Conformance.Tests RedisLib.Tests RedisLib.IntegrationTests'
 
+# The directories of all test projects. A checkout can also have the leftover build output of a deleted project.
+all_projects=(tests/*Tests/*.csproj)
+all_projects=("${all_projects[@]%/*}")
+
 # Prints a solution filter with the selected projects. Their references are built too.
 print_solution_filter() {
   local project paths=
