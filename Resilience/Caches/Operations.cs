@@ -25,6 +25,9 @@ internal static class Operations
         RedisServerException error => error.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal),
         RedisException or RedisCommandException => false,
         TimeoutException or OperationCanceledException or IOException or SocketException => false,
+
+        // The client fails a queued command this way when it closes that server's connection, such as after a Sentinel failover.
+        ObjectDisposedException { ObjectName: "Connection is being disposed" } => false,
         _ => true,
     };
 }

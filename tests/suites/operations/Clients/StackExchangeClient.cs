@@ -40,7 +40,8 @@ internal sealed class StackExchangeClient(Deployment deployment) : IClient
                 _ => null,
             });
         }
-        catch (Exception error) when (error is RedisException or RedisCommandException or TimeoutException or OperationCanceledException)
+        catch (Exception error) when (
+            error is RedisException or RedisCommandException or TimeoutException or OperationCanceledException or ObjectDisposedException)
         {
             _failingSince ??= Wait.Now;
             return new(wasSent ? null : false);
