@@ -25,7 +25,7 @@ if [ -n "$TEST_ORCHESTRATOR" ]; then
 fi
 
 # If no test starts or finishes for this long, the run is treated as hung and is killed. The log lists the tests that were running.
-hang_limit=${HANG_LIMIT:-10min}
+hang_limit=10min
 
 env --unset=TEST_REPORT dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo --results-directory "$results" \
   "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
