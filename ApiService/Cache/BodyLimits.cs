@@ -9,16 +9,16 @@ namespace ApiService.Cache;
 /// <summary>Limits the charsets of request bodies, and the number of large bodies that are in memory at the same time.</summary>
 internal static class BodyLimits
 {
-    /// <summary>The size from which a body waits for its turn. Smaller ones never wait, even behind a stalled topology.</summary>
+    /// <summary>The minimum size of a large request body, in bytes. Smaller bodies bypass the concurrency limit.</summary>
     public const int LargeBodyBytes = 256 * 1024;
 
     /// <summary>The number of large bodies that are processed at once. Each needs about five times its size in memory.</summary>
     public const int MaxLargeBodies = 1;
 
-    /// <summary>The number of large bodies that can wait. Kestrel buffers 1 MB of each.</summary>
+    /// <summary>The maximum number of queued requests with a large body. Kestrel buffers up to 1 MB for each.</summary>
     public const int MaxWaitingBodies = 64;
 
-    /// <summary>The time that a large body can wait, because a slow client can keep its turn for a long time.</summary>
+    /// <summary>The maximum time that a request stays in the queue. A slow client can hold the permit for much longer.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     /// <summary>The accepted charsets. With any other, binding would silently replace invalid bytes, or fail with status 500.</summary>
@@ -36,7 +36,7 @@ internal static class BodyLimits
     {
         if (context.Request.GetTypedHeaders().ContentType is { Charset.HasValue: true } type)
         {
-            // Binding doesn't understand a quoted charset.
+            // Remove the quotes around the charset, because JSON model binding throws if they're present.
             type.Charset = HeaderUtilities.RemoveQuotes(type.Charset);
             context.Request.ContentType = Charsets.Contains(type.Charset.Value, StringComparer.OrdinalIgnoreCase)
                 ? type.ToString()
@@ -49,17 +49,17 @@ internal static class BodyLimits
 
     private static async Task LimitLargeBodiesAsync(HttpContext context, RequestDelegate next)
     {
-        // Look at the start of the body, because many clients send no Content-Length.
+        // Buffer the start of the body to determine whether it's large, because many clients send no Content-Length.
         var start = (await context.Request.BodyReader.ReadAtLeastAsync(LargeBodyBytes, context.RequestAborted)).Buffer;
         var isLarge = start.Length >= LargeBodyBytes;
         context.Request.BodyReader.AdvanceTo(start.Start);
 
-        using var turn = isLarge ? await WaitForTurnAsync(context) : null;
-        await (isLarge && turn is not { IsAcquired: true } ? RejectAsync(context) : next(context));
+        using var lease = isLarge ? await AcquirePermitAsync(context) : null;
+        await (isLarge && lease is not { IsAcquired: true } ? RejectAsync(context) : next(context));
     }
 
-    /// <summary>Returns the result of waiting for a turn, or null if the wait timed out.</summary>
-    private static async Task<RateLimitLease?> WaitForTurnAsync(HttpContext context)
+    /// <summary>Waits for a permit to process a large body. Returns the lease, or null if the wait times out.</summary>
+    private static async Task<RateLimitLease?> AcquirePermitAsync(HttpContext context)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         timeout.CancelAfter(MaxWait);

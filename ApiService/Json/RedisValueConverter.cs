@@ -7,12 +7,16 @@ namespace ApiService.Json;
 /// <summary>Converts between a Redis value and a JSON string. Using a .NET string in between would triple the memory.</summary>
 internal sealed class RedisValueConverter : JsonConverter<ReadOnlyMemory<byte>>
 {
-    /// <summary>The bytes to write at a time, which fit in a 64 KB buffer. A value can have 512 MB, but one write only 166 MB.</summary>
+    /// <summary>
+    /// The number of bytes in each JSON string segment. Values are written in segments, because a Redis value can have 512 MB and the JSON
+    /// writer accepts at most 166 MB in one call.
+    /// </summary>
     private const int SegmentBytes = 60_000;
 
     public override ReadOnlyMemory<byte> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        // Make the text contiguous first. Otherwise, CopyString rents a buffer of the same size, which each thread then keeps.
+        // Copy the JSON string into contiguous memory first. Otherwise, CopyString rents a buffer as large as the value, and the array pool
+        // retains one for each thread.
         var text = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(JsonElement.ParseValue(ref reader)));
         text.Read();
         var value = new byte[text.ValueSpan.Length];

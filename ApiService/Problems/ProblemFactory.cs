@@ -12,7 +12,10 @@ internal static class ProblemFactory
     /// <summary>Creates a 400 response for a single invalid field.</summary>
     public static ValidationProblem Invalid(string field, string problem) => TypedResults.ValidationProblem([new(field, [problem])]);
 
-    /// <summary>Creates a 400 response for a body that couldn't be bound. The serializer's own messages name .NET types.</summary>
+    /// <summary>
+    /// Creates a 400 response for a request body that couldn't be deserialized. The exception's message isn't returned, because it contains
+    /// .NET type names.
+    /// </summary>
     public static ValidationProblem InvalidBody(Exception? cause) => cause switch
     {
         JsonException { InnerException: JsonException } syntax =>

@@ -16,7 +16,10 @@ internal abstract partial class TopologyConnection
 
     private volatile bool _abortsWaitingCalls;
 
-    /// <summary>Gets the effective read preference. If replica reads are never stale, reads can fall back to a replica.</summary>
+    /// <summary>
+    /// Gets the read preference to use. In a mode whose replicas never return stale data, such as Raft, <c>Master</c> is treated as
+    /// <c>PreferMaster</c>.
+    /// </summary>
     private ReadPreference ReadFrom =>
         Options.ReadFrom == ReadPreference.Master && !MayReplicasLag ? ReadPreference.PreferMaster : Options.ReadFrom!.Value;
 

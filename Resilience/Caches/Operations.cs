@@ -26,7 +26,8 @@ internal static class Operations
         RedisException or RedisCommandException => false,
         TimeoutException or OperationCanceledException or IOException or SocketException => false,
 
-        // The client fails a queued command this way when it closes that server's connection, such as after a Sentinel failover.
+        // StackExchange.Redis throws this exception for queued commands when it disposes of a server's connection, such as after a Sentinel
+        // failover.
         ObjectDisposedException { ObjectName: "Connection is being disposed" } => false,
         _ => true,
     };

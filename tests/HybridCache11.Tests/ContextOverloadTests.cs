@@ -21,7 +21,7 @@ public sealed class ContextOverloadTests
 
         Assert.Equal(("stored", "loaded"), (await LoadAsync("item:1"), await LoadAsync("item:2")));
 
-        // Closing a connection to a paused server would take the whole syncTimeout.
+        // Resume the server, because disposing of a connection to a paused server blocks until syncTimeout elapses.
         redis.Resume();
 
         Task<string> LoadAsync(string key) =>

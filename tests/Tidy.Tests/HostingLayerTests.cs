@@ -5,7 +5,9 @@ namespace Tidy.Tests;
 /// <summary>Checks the compiled types of the hosting package against the diagram at the start of <c>ARCHITECTURE.md</c>.</summary>
 public sealed partial class HostingLayerTests
 {
-    /// <summary>The dependencies on higher layers that documented members force. <c>ARCHITECTURE.md</c> explains them.</summary>
+    /// <summary>
+    /// The allowed dependencies on higher layers. Documented public members require them, as <c>ARCHITECTURE.md</c> explains.
+    /// </summary>
     private static readonly (string Type, string Target)[] Exceptions =
     [
         ("RedisTopologyResource", "Hosting/Planning"),

@@ -15,7 +15,9 @@ internal sealed record ImpactAdvice(IReadOnlyList<string> Requests, IReadOnlyLis
 /// <param name="Limits">A paragraph for each dependency that the code doesn't fix.</param>
 internal sealed record AppFix(string App, IReadOnlyList<string> Steps, string? Code, IReadOnlyList<string> Limits)
 {
-    /// <summary>Gets a paragraph for each prefix that only the user can judge. Each ends with a blank line and its code.</summary>
+    /// <summary>
+    /// Gets a paragraph for each key prefix that the user must confirm. Each paragraph ends with a blank line and the code to paste.
+    /// </summary>
     public IReadOnlyList<string> Candidates { get; init; } = [];
 
     public bool HasCode => Code is not null || Candidates.Count > 0;

@@ -68,7 +68,10 @@ internal sealed class DrillCommandLine
             : lost;
     }
 
-    /// <summary>Capitalizes a setting such as <c>--jobs:count</c>, which the parser would read as an option and its value.</summary>
+    /// <summary>
+    /// Changes the case of a configuration setting such as <c>--jobs:count</c>, so that the parser doesn't read it as the <c>--jobs</c>
+    /// option. Options are case-sensitive, and configuration keys aren't.
+    /// </summary>
     private static string ProtectSetting(string argument) =>
         OptionNames.All.Any(one => argument.StartsWith($"--{one.Name}:", StringComparison.Ordinal))
             ? argument[..3].ToUpperInvariant() + argument[3..]

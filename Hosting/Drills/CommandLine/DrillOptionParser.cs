@@ -25,7 +25,8 @@ internal static class DrillOptionParser
         Option option = input.IsSwitch ? new Option<bool>(name) : isList ? new Option<string[]>(name) : new Option<string>(name);
         option.Validators.Add(result =>
         {
-            // An unset shell variable mustn't remove a budget. The library would also read '--yes=' and '--yes=no' as true.
+            // Reject empty values, so that an unset shell variable can't disable an option such as --max-errors. Validate switches too,
+            // because System.CommandLine reads '--yes=' and '--yes=no' as true.
             var values = args.Where(one => one.StartsWith($"{name}=", StringComparison.Ordinal)).Select(one => one[(name.Length + 1)..])
                 .Concat(result.Tokens.Select(token => token.Value));
             if (!values.All(IsValue) || (!input.IsSwitch && result.Tokens.Count < result.IdentifierTokenCount))

@@ -52,7 +52,7 @@ internal static class AnswerFile
     /// <summary>Saves the answer to a question. Returns the reason that it couldn't be saved, or null.</summary>
     public static string? TryWrite(string path, DrillAnswer answer, DrillQuestion question)
     {
-        // Users replace each null in the file, so omit the ones that weren't part of the question.
+        // Omit the null properties that weren't part of the question, because the user is told to fill in every null.
         var asked = question.Actions.Select(action => action.Kind.ToString()).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var properties = JsonSerializer.SerializeToNode(answer, Json)!.AsObject()
             .Where(property => property.Value is not null || asked.Contains(property.Key)).ToDictionary();

@@ -23,7 +23,9 @@ internal sealed record ProposedAction(ActionKind Kind, string Name, string Text)
     public static ProposedAction CacheMisses { get; } =
         new(ActionKind.CacheMisses, string.Empty, "Vary the GET requests, and bypass in-memory caches");
 
-    /// <summary>Gets the form of <see cref="CacheMisses"/> for a drill on a copy, from which it can also delete entries.</summary>
+    /// <summary>
+    /// Gets the <see cref="CacheMisses"/> action for a drill that runs on a copy of the data. Such a drill also deletes cache entries.
+    /// </summary>
     public static ProposedAction CacheMissesOnCopy { get; } =
         CacheMisses with { Text = "Vary the GET requests, bypass in-memory caches, and delete HybridCache entries from a copy" };
 

@@ -20,7 +20,8 @@ internal sealed class BaselineRun(DrillSession session, Judge judge, DrillOption
         if (options is { Discover: null, IsStandalone: false } && facts.HasSites
             && new CoverageAdvice(judge, facts, options, scenarios).NeedsDiscovery)
         {
-            // An unattended drill postpones this confirmation until the baseline shows that it needs to discover requests.
+            // Check the confirmation before discovering requests. A drill that can't prompt the user skipped this check at startup, because
+            // it didn't yet know whether it would need discovery.
             var confirming = options.HasTraffic
                 ? Task.CompletedTask
                 : session.Confirmation.ConfirmAsync(discovers: true, prompt: null, progress.Warn, cancellationToken);

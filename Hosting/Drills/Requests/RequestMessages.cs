@@ -25,7 +25,7 @@ internal static class RequestMessages
         var body = request.Body?.Split(DrillRequest.FileMarker)
             .SelectMany((text, index) => Encoding.UTF8.GetBytes(text).Concat(request.Files.ElementAtOrDefault(index) ?? []));
 
-        // The slash ends the host, so no target can change it.
+        // Start the target with a slash, so that it can't change the host of the URL.
         var address = request.Target.StartsWith('/') ? origin + request.Target : $"{origin}/{request.Target}";
         var message = new HttpRequestMessage(new HttpMethod(request.Method), address)
         {
@@ -45,7 +45,10 @@ internal static class RequestMessages
         return message;
     }
 
-    /// <summary>Encodes <c>Basic user password</c> and <c>Basic user:password</c>, and returns any other value unchanged.</summary>
+    /// <summary>
+    /// Base64-encodes the credentials in an Authorization header of the form <c>Basic user:password</c> or <c>Basic user password</c>. Any
+    /// other value is returned unchanged.
+    /// </summary>
     private static string EncodeBasic(string value) =>
         value.Split(' ', 2, StringSplitOptions.TrimEntries) is [var scheme, var credentials]
         && scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && credentials.Split([' ', ':'], 2) is [var user, var password]

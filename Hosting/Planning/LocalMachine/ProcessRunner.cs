@@ -21,7 +21,8 @@ internal class ProcessRunner
     /// <summary>Runs a command synchronously. The result has only the first line of the standard error.</summary>
     public static ProcessResult RunIn(string? directory, TimeSpan timeout, string command, params string[] arguments)
     {
-        // Unlike Process.WaitForExit, blocking on a task makes the thread pool add threads quickly.
+        // Block on a task instead of Process.WaitForExit to avoid thread pool starvation. The thread pool detects a blocked task, and adds
+        // threads sooner.
         var result = Default.RunAsync([command, .. arguments], directory, timeout, CancellationToken.None).GetAwaiter().GetResult();
         return result with { Error = result.Error.Split('\n')[0].TrimEnd() };
     }

@@ -55,7 +55,7 @@ internal sealed partial class ClusterConnection : TopologyConnection, IRedisClus
         var known = Volatile.Read(ref _known);
         if (known.Count == 0)
         {
-            // The first refresh hasn't finished, and the configured endpoints may be only some of the nodes.
+            // Discover the nodes now, because the first refresh hasn't finished and the configured endpoints might not include all of them.
             var (map, responses) = await ReadMapAsync(Options.Endpoints.Select(Nodes.Get), cancellationToken).ConfigureAwait(false);
             known = map.Shards.Count > 0 ? ClusterMapReader.GetKnownNodes(map, responses) : Options.Endpoints;
         }

@@ -12,7 +12,7 @@ using TestServers;
 
 namespace ApiService.Tests.Cache;
 
-/// <summary>Sends bodies as raw bytes. Each character of a test's text is one byte.</summary>
+/// <summary>Tests how the API handles request bodies. The test data is sent as Latin-1, so that it can contain invalid UTF-8.</summary>
 public sealed class RequestBodyTests(RequestBodyTests.Server server) : IClassFixture<RequestBodyTests.Server>
 {
     private const string Json = "application/json";

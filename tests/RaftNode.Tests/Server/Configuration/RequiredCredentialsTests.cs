@@ -5,7 +5,10 @@ namespace RaftNode.Tests.Server.Configuration;
 /// <summary>Tests that the container image's configuration doesn't listen on the network without credentials.</summary>
 public sealed class RequiredCredentialsTests
 {
-    /// <summary>Adds an optional bind address that is unassigned. The server treats it as public, but can bind only to loopback.</summary>
+    /// <summary>
+    /// The arguments that make the server appear public without exposing it. The second address is optional and isn't assigned to this
+    /// machine, so the server listens only on loopback.
+    /// </summary>
     private const string Public = "--bind 127.0.0.1 -192.0.2.1";
 
     [Theory]

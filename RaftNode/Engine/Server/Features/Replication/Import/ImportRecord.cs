@@ -55,7 +55,7 @@ internal sealed class ImportRecord(ServerCore server) : IRaftField
         Add(CommandName, Encoding.UTF8.GetBytes(Text));
         if (state is { Source: { } source, Position: not null })
         {
-            // The source isn't part of the state's text, so it follows in a record that repeats the offset.
+            // Log the source in a separate offset record, because the serialized state doesn't include it.
             State = State with { Source = source };
             AddOffset(arguments: 4).WriteBulkString(Encoding.ASCII.GetBytes(source));
         }
