@@ -1,0 +1,94 @@
+namespace NodeAgent.Core.Messages;
+
+/// <summary>Specifies what a Redis data node is doing.</summary>
+internal enum CopyState
+{
+    /// <summary>The server is starting or loading its data, and accepts no writes.</summary>
+    Loading,
+
+    /// <summary>The server isn't the primary. It may be replicating from one.</summary>
+    Standby,
+
+    /// <summary>The node is collecting votes or promoting its server.</summary>
+    Candidate,
+    Primary,
+
+    /// <summary>The server was the primary, or is about to be, and doesn't respond. It may still accept writes.</summary>
+    Unresponsive,
+
+    /// <summary>The server has exited or can't write to its disk, so it can't be promoted.</summary>
+    Unfit,
+}
+
+/// <summary>Specifies whether a former primary still has all the writes that it acknowledged.</summary>
+internal enum Integrity
+{
+    /// <summary>The node isn't a former primary, or a restart may have lost some of its writes.</summary>
+    Partial,
+
+    /// <summary>Its server crashed, but its machine didn't. It lacks only the writes that a slow disk had delayed.</summary>
+    Probable,
+    Whole,
+}
+
+/// <summary>Describes a node's copy of a shard's data.</summary>
+/// <param name="State">What the node is doing.</param>
+/// <param name="Shard">The ID of the shard that the data belongs to, or null if it isn't known.</param>
+/// <param name="Position">A lower bound of the copy's position.</param>
+/// <param name="Source">The primary of the position's epoch, or null if it isn't known.</param>
+internal sealed record CopyStatus(CopyState State, string? Shard, Position Position, string? Source)
+{
+    public Integrity Integrity { get; init; }
+
+    /// <summary>Gets the epoch in which the node last knew <see cref="Source"/> as the primary. It can exceed the position's.</summary>
+    public long SourceEpoch { get; init; }
+
+    /// <summary>Gets a value indicating whether the position's epoch is only the time of a file from version 0.6 or earlier.</summary>
+    public bool IsUndated { get; init; }
+
+    /// <summary>Gets a value indicating whether the running server has every write that its primary's last heartbeat reported.</summary>
+    public bool IsCaughtUp { get; init; }
+
+    /// <summary>Gets a value indicating whether the server is connected to its primary.</summary>
+    public bool IsLinked { get; init; }
+
+    /// <summary>Gets a value indicating whether the files have the data. They don't for a while after a full synchronization.</summary>
+    public bool IsSaved { get; init; }
+
+    /// <summary>Gets a value indicating whether the node stopped while its primary was accepting writes.</summary>
+    public bool LeftEarly { get; init; }
+
+    /// <summary>Gets a value indicating whether the node is outside the topology's size.</summary>
+    public bool IsSurplus { get; init; }
+
+    /// <summary>Gets the server's <c>replica-priority</c>. A lower number is preferred, but a replica with 0 is never promoted.</summary>
+    public int Priority { get; init; }
+
+    /// <summary>Gets the replica that this former primary is handing its role to, or null.</summary>
+    public string? Successor { get; init; }
+
+    /// <summary>Gets the term of a primary.</summary>
+    public Term? Term { get; init; }
+}
+
+/// <summary>Describes the time for which one node is a shard's primary without interruption.</summary>
+/// <param name="Id">A random ID. It stays the same if the primary renews its claim with a higher epoch.</param>
+/// <param name="Shard">The ID of the shard.</param>
+/// <param name="Primary">The name of the primary.</param>
+/// <param name="Address">The address of the primary's server.</param>
+/// <param name="Start">The epoch, and the offset that a replica must reach to have everything from earlier epochs.</param>
+/// <param name="Key">A random value from which nodes derive the password for replicating from this primary.</param>
+internal sealed record Term(string Id, string Shard, string Primary, NodeAddress Address, Position Start, string Key)
+{
+    /// <summary>Gets the position just after the primary's latest write.</summary>
+    public Position LastWrite { get; init; }
+
+    /// <summary>Gets a value indicating whether the primary has paused writes, so that <see cref="LastWrite"/> won't change.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>Gets a value indicating whether a sentinel is about to announce this primary, so that agents shouldn't yet.</summary>
+    public bool AwaitsSentinel { get; init; }
+
+    /// <summary>Gets the addresses of the replicas that are connected.</summary>
+    public IReadOnlyList<NodeAddress> Replicas { get; init; } = [];
+}

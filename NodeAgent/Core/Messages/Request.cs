@@ -1,0 +1,41 @@
+namespace NodeAgent.Core.Messages;
+
+/// <summary>Specifies what an agent is asked to do. Every reply is a <see cref="NodeStatus"/>.</summary>
+internal enum RequestKind
+{
+    /// <summary>Asks only for the status.</summary>
+    Status,
+
+    /// <summary>Asks for a vote that makes the sender the primary of a shard.</summary>
+    Claim,
+
+    /// <summary>Reports that the sender is a shard's primary, and that its server responds.</summary>
+    Heartbeat,
+
+    /// <summary>Asks the node to save a ballot, and to look for a primary at once.</summary>
+    Notice,
+
+    /// <summary>Runs an operator's command, such as <c>promote</c>.</summary>
+    Command,
+}
+
+/// <summary>Represents a message from another agent, or from an operator's command.</summary>
+/// <param name="Kind">The kind of request.</param>
+/// <param name="Sender">The name of the node that sent the request.</param>
+internal sealed record Request(RequestKind Kind, string Sender)
+{
+    /// <summary>Gets the ID of the shard that the request is about, or null if it's about none.</summary>
+    public string? Shard { get; init; }
+
+    /// <summary>Gets the claim, or what the sender wants the node to save.</summary>
+    public Ballot? Ballot { get; init; }
+
+    /// <summary>Gets the newest epoch that the sender of a claim has taken into account.</summary>
+    public long Replaces { get; init; }
+
+    /// <summary>Gets the term that a heartbeat renews.</summary>
+    public Term? Term { get; init; }
+
+    /// <summary>Gets the name and the arguments of an operator's command.</summary>
+    public IReadOnlyList<string>? Command { get; init; }
+}
