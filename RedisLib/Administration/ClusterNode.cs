@@ -25,6 +25,12 @@ public sealed record ClusterNode(
 {
     /// <summary>Gets the slots that this node is migrating or importing. Only the queried node's own entry includes them.</summary>
     internal IReadOnlyList<OpenSlot> OpenSlots { get; init; } = [];
+
+    /// <summary>Gets the host name that the node announces, or null if the queried node hasn't learned one.</summary>
+    internal string? HostName { get; init; }
+
+    /// <summary>Gets a value indicating whether the queried node is waiting for this node to reply to a ping.</summary>
+    internal bool IsPingPending { get; init; }
 }
 
 /// <summary>Represents a slot that is being migrated between masters. A slot also remains open if resharding is interrupted.</summary>

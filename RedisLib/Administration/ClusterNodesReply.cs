@@ -29,7 +29,8 @@ public static class ClusterNodesReply
     {
         var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var flags = fields[2].Split(',');
-        var address = fields[1].Split(',')[0].Split('@');
+        var names = fields[1].Split(',');
+        var address = names[0].Split('@');
         var endpoint = flags.Contains("noaddr") ? null : Address(address[0], queried);
         var busPort = address.Length > 1 ? int.Parse(address[1], CultureInfo.InvariantCulture) : 0;
         return new ClusterNode(
@@ -42,6 +43,8 @@ public static class ClusterNodesReply
             fields[7] == "connected",
             [.. fields.Skip(8).Where(slots => !slots.StartsWith('[')).Select(ParseSlots)])
         {
+            HostName = names is [_, { Length: > 0 } hostName, ..] ? hostName : null,
+            IsPingPending = fields[4] != "0",
             OpenSlots =
             [
                 .. fields.Skip(8).Where(slot => slot.StartsWith('[')).Select(slot => ParseOpenSlot(slot.Trim('[', ']'), fields[0])),
