@@ -24,6 +24,9 @@ internal sealed record NodeStatus(string Name, NodeAddress Address)
     /// <summary>Gets the SHA-256 hash of the password that the node was deployed with, or null if it has none.</summary>
     public string? PasswordHash { get; init; }
 
+    /// <summary>Gets the hash of the password that the node had before, if it still accepts that password.</summary>
+    public string? PreviousPasswordHash { get; init; }
+
     public string? Machine { get; init; }
 
     public string? Zone { get; init; }

@@ -17,7 +17,16 @@ internal enum RequestKind
 
     /// <summary>Runs an operator's command, such as <c>promote</c>.</summary>
     Command,
+
+    /// <summary>Asks the leader of a Raft group to remove a member.</summary>
+    RemoveMember,
+
+    /// <summary>Asks the leader of a Raft group to transfer leadership to a member.</summary>
+    TransferLeadership,
 }
+
+/// <summary>Holds the hashes of the password that a node had, and of the one that it has been updated to.</summary>
+internal sealed record PasswordChange(string From, string To);
 
 /// <summary>Represents a message from another agent, or from an operator's command.</summary>
 /// <param name="Kind">The kind of request.</param>
@@ -38,4 +47,10 @@ internal sealed record Request(RequestKind Kind, string Sender)
 
     /// <summary>Gets the name and the arguments of an operator's command.</summary>
     public IReadOnlyList<string>? Command { get; init; }
+
+    /// <summary>Gets the ID of the Raft member that the request is about.</summary>
+    public long Member { get; init; }
+
+    /// <summary>Gets the change of password that the sender is going through, or null.</summary>
+    public PasswordChange? PasswordChange { get; init; }
 }

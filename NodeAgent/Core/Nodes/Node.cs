@@ -62,6 +62,9 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
     /// <summary>Gets or sets the step of a resize that is in progress, for a step that takes long.</summary>
     public string? ResizeStep { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the agent has finished, so that its remaining loops must end.</summary>
+    public bool HasEnded { get; set; }
+
     public bool IsActive => IsServerRunning && !IsStopping && !IsRemoved;
 
     /// <summary>Gets the time since the server last replied to anything.</summary>
@@ -77,6 +80,9 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
     }
 
     public Request CreateRequest(RequestKind kind = RequestKind.Status) => new(kind, Name);
+
+    /// <summary>Returns the full path of a file on the volume, for messages.</summary>
+    public string GetPath(string file) => $"{ServerSettings.Get("dir") ?? "."}/{file}";
 
     public Task DelayAsync(TimeSpan delay) => host.DelayAsync(delay);
 

@@ -39,6 +39,9 @@ internal abstract class Role
     /// <returns>What the removal is doing or waiting for.</returns>
     public virtual Task<string?> WithdrawAsync() => Task.FromResult<string?>(null);
 
+    /// <summary>Returns a node that must catch up before this one stops for an update, or null if there is none.</summary>
+    public virtual Task<string?> FindLaggingPeerAsync() => Task.FromResult<string?>(null);
+
     /// <inheritdoc cref="IAgent.OnDisconnected"/>
     public virtual void OnDisconnected(string node)
     {
