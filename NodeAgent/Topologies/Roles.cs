@@ -1,5 +1,7 @@
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
+using NodeAgent.Topologies.Raft;
+using NodeAgent.Topologies.Server;
 
 namespace NodeAgent.Topologies;
 
@@ -8,6 +10,8 @@ internal static class Roles
 {
     public static Role Create(Node node) => node.Settings.Kind switch
     {
+        NodeKind.Standalone => new ServerRole(node),
+        NodeKind.Raft => new RaftRole(node),
         _ => throw new StartException($"this agent doesn't support {node.Settings.Kind} nodes. Publish the application again."),
     };
 }
