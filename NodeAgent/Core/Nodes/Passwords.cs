@@ -83,7 +83,8 @@ internal sealed class Passwords(Node node, ServerRunner server)
     {
         if (node.Settings.Kind == NodeKind.Raft)
         {
-            var quoted = node.Host.Password?.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+            var quoted = node.Host.Password?.Replace("\\", "\\\\", StringComparison.Ordinal)
+                .Replace("\"", "\\\"", StringComparison.Ordinal);
             return quoted is null ? [] : [$"requirepass \"{quoted}\""];
         }
 
@@ -171,7 +172,8 @@ internal sealed class Passwords(Node node, ServerRunner server)
 
         // The server can't tell which password a connection used, so a revocation closes all of the user's connections.
         var revokes = _applied.Except(accepted).Any();
-        var setUser = RedisCommand.Create("ACL", ["SETUSER", "default", "resetpass", .. accepted.Select(hash => (RedisArgument)$"#{hash}")]);
+        var rules = accepted.Select(hash => (RedisArgument)$"#{hash}");
+        var setUser = RedisCommand.Create("ACL", ["SETUSER", "default", "resetpass", .. rules]);
         RedisCommand[] commands = revokes ? [setUser, RedisCommand.Create("CLIENT", "KILL", "USER", "default")] : [setUser];
 
         // These replies must not count as a sign that the role's loop is running, so they bypass Node.SendAsync.

@@ -9,7 +9,7 @@ internal sealed class UpdateTurn(Node node, ServerRunner server)
     public bool IsTaken { get; private set; }
 
     /// <summary>Makes one attempt to take the turn, and returns whether the node can stop now.</summary>
-    /// <remarks>The announcement precedes the final check, so of two nodes that try at the same time, at least one sees the other.</remarks>
+    /// <remarks>The announcement precedes the final check, so of two nodes that try at once, at least one sees the other.</remarks>
     public async Task<bool> TakeAsync()
     {
         IsTaken = await CanPeersSpareNodeAsync();

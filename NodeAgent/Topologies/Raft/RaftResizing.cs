@@ -62,7 +62,7 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
             ? null
             : $"waiting for {node.Servers[0]} to remove this node from the group; its log shows the progress";
 
-    /// <summary>Returns whether the leader's log is committed. Committing a removal that it already shows may need this node's vote.</summary>
+    /// <summary>Returns whether the leader's log is committed. A removal that it shows may still need this node's vote.</summary>
     private async Task<bool> IsCommittedAsync(RaftView leader)
     {
         if (leader.Info.CommitIndex >= leader.LastIndex)
