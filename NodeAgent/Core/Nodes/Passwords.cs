@@ -73,6 +73,11 @@ internal sealed class Passwords(Node node, ServerRunner server)
             PreviousHash = null;
         }
 
+        if (PreviousHash is not null)
+        {
+            node.Host.Log("the password has changed; this node also accepts the previous one until all nodes have the new one");
+        }
+
         await SaveAsync();
         _isPrepared = true;
         _learning.Raise();
@@ -99,6 +104,7 @@ internal sealed class Passwords(Node node, ServerRunner server)
     {
         if (change is not null && IsManaged && (change.From == Hash || change.From == PreviousHash) && !Accepted.Contains(change.To))
         {
+            node.Host.Log("another node has a new password, which this node now accepts too");
             _learned.Add(change.To);
             (_unanimousSince, _unopposedSince) = (null, null);
             _learning.Raise();
@@ -189,7 +195,7 @@ internal sealed class Passwords(Node node, ServerRunner server)
         _isInDoubt = !isApplied;
         if (isApplied && revokes)
         {
-            node.Host.Log("all nodes have the same password, so this node no longer accepts any other");
+            node.Host.Log("the password change is complete, so this node now accepts only the password that it was deployed with");
             role?.OnPasswordRevoked();
         }
     }
