@@ -13,4 +13,4 @@ if (Options.Parse(args, out var error) is not { } options)
     return 2;
 }
 
-return await new Coordinator(options).RunAsync() ? 0 : 1;
+return await (options.Measures ? new BenchmarkRunner(options).RunAsync() : new Coordinator(options).RunAsync()) ? 0 : 1;

@@ -1,5 +1,7 @@
 using Operations.Clients;
 using Operations.Deployments;
+using Operations.Deployments.Local;
+using Operations.Deployments.Published;
 
 namespace Operations.Cases;
 
@@ -95,7 +97,9 @@ internal sealed class CaseRunner(Product product, Product? earlierProduct) : IAs
         if (_testbed?.Deployment.Size != size || _testbed.Deployment.Product != initialProduct)
         {
             await DisposeAsync();
-            _testbed = new(test.World, initialProduct, size);
+            _testbed = new(test.World.IsLocal
+                ? new LocalDeployment(test.World, initialProduct, size)
+                : new PublishedDeployment(test.World, initialProduct, size));
             await _testbed.FormAsync();
             await _testbed.FillAsync();
         }

@@ -1,5 +1,6 @@
 using Operations.Clients;
 using Operations.Deployments;
+using Operations.Deployments.Published;
 using TestServers;
 
 namespace Operations.Cases;
@@ -19,6 +20,9 @@ internal static class Faults
     /// <summary>Kills the participant. The other servers stop later, and it starts long before them.</summary>
     public const string Strand = "strand";
 
+    /// <summary>Kills only the server of a published node. Its agent starts it again.</summary>
+    public const string Crash = "crash";
+
     /// <summary>Pauses the participant until the topology has had time to replace it.</summary>
     public const string Pause = "pause";
 
@@ -35,6 +39,7 @@ internal static class Faults
             Bounce => KillAsync(scene, node, isPrimary, () => Task.CompletedTask),
             Kill => KillAsync(scene, node, isPrimary, scene.AllowFailoverAsync),
             Strand => StrandAsync(scene, node, isPrimary),
+            Crash => KillProcessAsync(scene, node, isPrimary, container => container.ServerId),
             Pause => PauseAsync(scene, node, isPrimary),
             _ => throw new FormatException($"'{action}' isn't a fault."),
         };
@@ -43,6 +48,10 @@ internal static class Faults
     /// <summary>Kills a node, and starts it again after an action.</summary>
     public static async Task KillAsync(Scene scene, string node, Func<Task> whileDown) =>
         await KillAsync(scene, node, await CanLoseWritesAsync(scene, node), whileDown);
+
+    /// <summary>Kills one process of a published node.</summary>
+    public static async Task KillProcessAsync(Scene scene, string node, Func<Container, int?> select) =>
+        await KillProcessAsync(scene, node, await CanLoseWritesAsync(scene, node), select);
 
     // A Raft leader acknowledges only replicated writes, so no loss is allowed.
     private static async Task<bool> CanLoseWritesAsync(Scene scene, string node) =>
@@ -60,6 +69,16 @@ internal static class Faults
             await exit;
             await whileDown();
         });
+
+    private static async Task KillProcessAsync(Scene scene, string node, bool isPrimary, Func<Container, int?> select)
+    {
+        if (((PublishedDeployment)scene.Deployment).GetContainer(node) is { } container && select(container) is { } process)
+        {
+            Log.Write($"killing {Processes.ReadProcFile(process, "comm").TrimEnd()} in {node}");
+            Processes.Signal(process, Signals.Kill);
+            await (isPrimary ? scene.Testbed.Ledger.ExcuseUnreplicatedAsync(node) : Task.CompletedTask);
+        }
+    }
 
     private static async Task StrandAsync(Scene scene, string node, bool isPrimary)
     {

@@ -12,8 +12,6 @@ internal sealed class Interruption(Scene scene, Move move)
     /// <summary>The number of occurrences of a step that get faults. Later ones are retries, or further slots of a resize.</summary>
     private const int MaxOccurrences = 3;
 
-    private static readonly string[] Actions = [Faults.Bounce, Faults.Kill, Faults.Pause];
-
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _occurrences = [];
     private readonly List<Move> _candidates = [];
@@ -25,11 +23,11 @@ internal sealed class Interruption(Scene scene, Move move)
     /// <summary>Gets a value indicating whether the step was reached, and its participant was running.</summary>
     public bool HasHappened => _fault is not null;
 
-    /// <summary>Gets the faults that can happen at any step, for random sequences.</summary>
-    public static IEnumerable<string> GeneralFaults =>
+    /// <summary>Returns the faults that can happen at any step, for random sequences.</summary>
+    public static IEnumerable<string> GetGeneralFaults(World world) =>
     [
         Faults.Drop,
-        .. from action in Actions from role in new[] { "caller", "target", "primary", "successor" } select $"{action}-{role}",
+        .. from action in GetActions(world) from role in new[] { "caller", "target", "primary", "successor" } select $"{action}-{role}",
     ];
 
     /// <summary>Returns a copy of the operation for each step that was seen, and for each fault that is possible there.</summary>
@@ -73,6 +71,9 @@ internal sealed class Interruption(Scene scene, Move move)
         return move.Fault == Faults.Drop;
     }
 
+    private static string[] GetActions(World world) =>
+        world.IsLocal ? [Faults.Bounce, Faults.Kill, Faults.Pause] : [Faults.Bounce, Faults.Kill, Faults.Pause, Faults.Crash];
+
     private string? FindVictim(Step step) =>
         move.Fault!.Split('-') is [_, var role] ? GetParticipants(step).GetValueOrDefault(role) : step.Target;
 
@@ -91,7 +92,8 @@ internal sealed class Interruption(Scene scene, Move move)
     [
         .. step.Target is null ? Array.Empty<string>() : [Faults.Drop],
         .. from participant in GetParticipants(step).DistinctBy(pair => pair.Value)
-           from action in participant.Value == scene.Primary ? [.. Actions, Faults.Strand] : Actions
+           from action in GetActions(scene.Deployment.World).Append(Faults.Strand)
+           where action != Faults.Strand || participant.Value == scene.Primary
            select $"{action}-{participant.Key}",
     ];
 }

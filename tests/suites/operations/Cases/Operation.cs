@@ -26,6 +26,11 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         },
         new("stop-primary", (scene, _) => StopPrimaryAsync(scene), Lag) { KeepsACopy = true },
         new("crash-primary", (scene, _) => Faults.KillAsync(scene, scene.Primary, () => Task.CompletedTask), Lag) { KeepsACopy = true },
+        Published("crash-server", NodeFailures.CrashServerAsync, Lag) with { KeepsACopy = true },
+        Published("crash-agent", NodeFailures.CrashAgentAsync, Lag) with { KeepsACopy = true },
+        Published("freeze-agent", NodeFailures.FreezeAgentAsync),
+        Published("hang-agent", NodeFailures.HangAgentAsync),
+        Published("damage-aof", NodeFailures.DamageAofAsync) with { AppliesTo = world => world is { IsLocal: false, IsRaft: false } },
         new("fail-over", (scene, _) => FailOverAsync(scene), Lag) { AppliesTo = world => world.IsLocal, KeepsACopy = true },
         new("rolling-update", (scene, _) => UpdateAsync(scene, scene.Nodes), SlowRewrite),
         new("update-replicas-first", (scene, _) => UpdateAsync(scene, [.. scene.Replicas, scene.Primary]), SlowRewrite),
@@ -65,6 +70,9 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
     public static Operation Find(string name) =>
         All.FirstOrDefault(operation => operation.Name == name) ?? throw new FormatException($"'{name}' isn't an operation.");
 
+    private static Operation Published(string name, Func<Scene, Task> run, params string[] conditions) =>
+        new(name, (scene, _) => run(scene), conditions) { AppliesTo = world => !world.IsLocal };
+
     private static Operation Resize(string name, Func<Size, Size> from, Func<Size, Size> to) =>
         new(name, (scene, _) => scene.Deployment.ResizeAsync(to(scene.Deployment.World.DefaultSize))) { GetInitialSize = from };
 
@@ -103,10 +111,11 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         }
     }
 
+    /// <summary>Recreates all nodes together, because nodes from before version 0.8 can't work with later ones.</summary>
     private static async Task UpgradeAsync(Scene scene, Product product)
     {
         await ((PublishedDeployment)scene.Deployment).PublishAsync(product, scene.Deployment.Size!);
-        await UpdateAsync(scene, scene.Nodes);
+        await DownUpAsync(scene);
     }
 
     private static async Task DownUpAsync(Scene scene)

@@ -1,7 +1,6 @@
 using Operations.Clients;
 using Operations.Deployments;
 using Operations.Deployments.Local;
-using Operations.Deployments.Published;
 
 namespace Operations.Cases;
 
@@ -14,20 +13,17 @@ internal sealed class Testbed : IAsyncDisposable
     /// <summary>The number of consecutive writes that must succeed after a fault. It's enough to cover a cluster's shards.</summary>
     private const int WritableStreak = 30;
 
-    /// <summary>Creates a testbed.</summary>
-    /// <param name="world">The topology.</param>
-    /// <param name="product">The product that starts the topology.</param>
-    /// <param name="size">The initial size.</param>
-    /// <param name="isMeasured">Whether to run without intercepting commands, and with one writer that uses a single slot.</param>
-    public Testbed(World world, Product product, Size size, bool isMeasured = false)
+    /// <summary>Creates a testbed. In the benchmark, the writers use a single slot, because other shards would hide an outage.</summary>
+    public Testbed(Deployment deployment)
     {
-        Deployment = world.IsLocal
-            ? new LocalDeployment(world, product, size, !isMeasured) { OnResult = OnResult }
-            : new PublishedDeployment(world, product, size, !isMeasured);
-        Ledger = new(Deployment);
-        Writers = isMeasured
-            ? [new(new MinimalClient(Deployment), Ledger, "{measured}", deletes: false)]
-            : [new(new MinimalClient(Deployment), Ledger, "minimal"), new(new StackExchangeClient(Deployment), Ledger, "stackexchange")];
+        (Deployment, Ledger) = (deployment, new(deployment));
+        (deployment as LocalDeployment)?.OnResult = OnResult;
+        var (tag, deletes) = deployment.World.IsMeasured ? ("{measured}", false) : ("", true);
+        Writers =
+        [
+            new(new MinimalClient(Deployment), Ledger, $"{tag}minimal", deletes),
+            new(new StackExchangeClient(Deployment), Ledger, $"{tag}stackexchange", deletes),
+        ];
     }
 
     public Deployment Deployment { get; }

@@ -94,7 +94,7 @@ internal sealed class Ledger(Deployment deployment)
     }
 
     /// <summary>Reads every key from its primary, and returns the writes that were undone. The writers must be stopped.</summary>
-    public async Task<(Write[] Lost, int Excused)> AuditAsync(TimeSpan timeout)
+    public async Task<List<Write>> FindUndoneAsync(TimeSpan timeout)
     {
         var unread = Select(_ => true).ToList();
         var undone = new List<Write>();
@@ -112,7 +112,13 @@ internal sealed class Ledger(Deployment deployment)
                 return unread.Count == 0 ? null : $"{unread.Count} keys can't be read";
             },
             timeout);
+        return undone;
+    }
 
+    /// <summary>Returns the undone writes that have no excuse, and the number of the others. It then forgets both.</summary>
+    public async Task<(Write[] Lost, int Excused)> AuditAsync(TimeSpan timeout)
+    {
+        var undone = await FindUndoneAsync(timeout);
         lock (_lock)
         {
             Write[] lost = [.. undone.Where(write => !_excuses.Exists(excuse => excuse.Node == write.Node && excuse.Covers(write)))];

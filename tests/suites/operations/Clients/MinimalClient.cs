@@ -36,9 +36,9 @@ internal sealed class MinimalClient(Deployment deployment) : IClient
             }
 
             var words = (reply as Error)?.Message.Split(' ');
-            if (words is ["MOVED" or "ASK", _, var address] && address.Split(':') is [var host, var port])
+            if (words is ["MOVED" or "ASK", _, var address] && address.LastIndexOf(':') is >= 0 and var colon)
             {
-                (_node, isAsking) = (deployment.FindNode(host, long.Parse(port)), words[0] == "ASK");
+                (_node, isAsking) = (deployment.FindNode(address[..colon], long.Parse(address[(colon + 1)..])), words[0] == "ASK");
                 continue;
             }
 

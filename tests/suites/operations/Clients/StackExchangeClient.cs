@@ -5,7 +5,7 @@ using StackExchange.Redis.Profiling;
 
 namespace Operations.Clients;
 
-/// <summary>Writes through StackExchange.Redis, which finds the primary by itself.</summary>
+/// <summary>Writes through StackExchange.Redis, which finds the primary by itself. The benchmark uses its default settings.</summary>
 internal sealed class StackExchangeClient(Deployment deployment) : IClient
 {
     /// <summary>The time without a successful write after which the multiplexer is replaced, so that it takes part in every test.</summary>
@@ -21,7 +21,7 @@ internal sealed class StackExchangeClient(Deployment deployment) : IClient
         var wasSent = false;
         try
         {
-            if (_multiplexer is null || Wait.Now - _failingSince > ReconnectAfter)
+            if (_multiplexer is null || (Wait.Now - _failingSince > ReconnectAfter && !deployment.World.IsMeasured))
             {
                 Dispose();
                 _multiplexer = await ConnectAsync();
@@ -62,11 +62,13 @@ internal sealed class StackExchangeClient(Deployment deployment) : IClient
             Password = Connection.Password,
             ServiceName = world.HasSentinels ? Inspection.SentinelService : null,
             AbortOnConnectFail = false,
-            ConnectRetry = 1,
-            ConnectTimeout = 1000,
-            AsyncTimeout = (int)IClient.Timeout.TotalMilliseconds,
-            ReconnectRetryPolicy = new LinearRetry(500),
         };
+        if (!world.IsMeasured)
+        {
+            (options.ConnectRetry, options.ConnectTimeout, options.ReconnectRetryPolicy) = (1, 1000, new LinearRetry(500));
+            options.AsyncTimeout = (int)IClient.Timeout.TotalMilliseconds;
+        }
+
         foreach (var node in world.HasSentinels ? deployment.Sentinels : deployment.Servers)
         {
             options.EndPoints.Add(world.IsLocal ? $"{deployment.GetAddress(node)}" : $"{node}:{(world.HasSentinels ? 26379 : 6379)}");

@@ -5,7 +5,7 @@ namespace Operations.Clients;
 /// <param name="ledger">The ledger, which all writers share.</param>
 /// <param name="prefix">The prefix of this writer's keys.</param>
 /// <param name="deletes">Whether to delete a key after each SET, which keeps the size of the data constant.</param>
-internal sealed class Writer(IClient client, Ledger ledger, string prefix, bool deletes = true) : IAsyncDisposable
+internal sealed class Writer(IClient client, Ledger ledger, string prefix, bool deletes) : IAsyncDisposable
 {
     /// <summary>The pause between writes, which is also the shortest window of data loss that a writer is sure to detect.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
@@ -19,6 +19,8 @@ internal sealed class Writer(IClient client, Ledger ledger, string prefix, bool 
 
     /// <summary>Gets the number of writes that have succeeded since the last one that failed.</summary>
     public int Streak { get; private set; }
+
+    public string Prefix => prefix;
 
     public Write? LastWrite { get; private set; }
 

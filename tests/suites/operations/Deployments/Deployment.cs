@@ -64,7 +64,7 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
     public string? FindNode(string host, long port) => Array.Find(
         Nodes,
         node => node == host
-            || (GetAddress(node) is { } address && address.Port == port && (world.IsLocal || $"{address.Address}" == host)));
+            || (GetAddress(node) is { } address && (world.IsLocal ? address.Port == port : $"{address.Address}" == host)));
 
     /// <summary>Starts a node, as soon as no fault keeps it down.</summary>
     public async Task StartAsync(string node)
@@ -146,16 +146,13 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
     protected bool ShouldRun(string node) =>
         !_isStopped.GetValueOrDefault(node) && _absences.GetValueOrDefault(node) is not { IsCompleted: false };
 
-    /// <summary>Empties the work directory, and installs the wrapper scripts that intercept programs such as redis-cli.</summary>
-    protected static async Task PrepareWorkDirectoryAsync(params (string Script, string Program)[] shims)
+    /// <summary>Empties the work directory, and installs the script that stands in for the server, if there is one.</summary>
+    protected static async Task PrepareWorkDirectoryAsync(string? script)
     {
         await Processes.RunAsync("sh", "-c", $"rm -rf {Work}/* && mkdir {Work}/shims");
-        foreach (var (script, program) in shims)
+        foreach (var program in script is null ? [] : new[] { "redis-server", "valkey-server" })
         {
-            foreach (var brand in new[] { "redis", "valkey" })
-            {
-                await Processes.RunAsync("install", $"{AppContext.BaseDirectory}Deployments/{script}", $"{Work}/shims/{brand}-{program}");
-            }
+            await Processes.RunAsync("install", $"{AppContext.BaseDirectory}Deployments/{script}", $"{Work}/shims/{program}");
         }
     }
 
@@ -176,14 +173,9 @@ internal abstract class Deployment(World world, Product product, Size size) : IA
     }
 
     /// <summary>Reports a command that has run, and returns true if its reply must be dropped.</summary>
-    protected async Task<bool> OnCommandAsync(string caller, string? target, string[] command)
+    protected async Task<bool> OnCommandAsync(string caller, string target, string[] command)
     {
-        if (Step.FromCommand(caller, target, command) is not { } step)
-        {
-            return false;
-        }
-
-        Log.Write($"-> {step.Target}: {string.Join(' ', command.Take(10).Select(word => word[..Math.Min(word.Length, 80)]))}", caller);
-        return OnStep is { } callback && await callback(step);
+        Log.Write($"-> {target}: {string.Join(' ', command.Take(10).Select(word => word[..Math.Min(word.Length, 80)]))}", caller);
+        return OnStep is { } callback && await callback(Step.FromCommand(caller, target, command));
     }
 }

@@ -10,8 +10,8 @@ internal sealed record Size(int Replicas, int Shards = 3);
 /// <param name="Settings">The name of a set of Redis settings.</param>
 internal sealed record World(string Place, string Topology, string Server, string Settings)
 {
-    /// <summary>The failure detection time of Sentinel and Cluster. A shorter one would cause failovers on a busy machine.</summary>
-    private const int FailureTimeoutMilliseconds = 2000;
+    /// <summary>The settings of the benchmark, which has the product's default timeouts and intercepts no commands.</summary>
+    public const string Measured = "measured";
 
     public static IEnumerable<World> All { get; } =
     [
@@ -20,6 +20,8 @@ internal sealed record World(string Place, string Topology, string Server, strin
            from variant in new[] { "redis7/default", "redis8/default", "valkey9/default", "redis8/no-aof", "redis8/no-max-lag" }
            where !variant.EndsWith("no-max-lag", StringComparison.Ordinal) || topology != "cluster"
            select Parse($"{place}/{topology}/{variant}"),
+        Parse("published/sentinel/redis8/ipv6"),
+        Parse("published/cluster/redis8/ipv6"),
         Parse("published/raft/raftnode/default"),
     ];
 
@@ -34,6 +36,15 @@ internal sealed record World(string Place, string Topology, string Server, strin
     public bool HasAutomaticFailover => Topology != "master-replica";
 
     public bool HasAof => Settings != "no-aof";
+
+    public bool IsIPv6 => Settings == "ipv6";
+
+    public bool IsMeasured => Settings == Measured;
+
+    /// <summary>Gets the failure detection time of Sentinel and Cluster. A shorter one would cause failovers on a busy machine.</summary>
+    public int DetectionMilliseconds => IsMeasured ? 5000 : 2000;
+
+    public int FailoverTimeoutMilliseconds => IsMeasured ? 30_000 : 6000;
 
     public Size DefaultSize => new(IsCluster ? 1 : 2);
 
@@ -66,9 +77,9 @@ internal sealed record World(string Place, string Topology, string Server, strin
             "no-max-lag" => ["--Cache:Configuration:min-replicas-max-lag=0"],
             _ => Array.Empty<string>(),
         },
-        $"--Cache:DownAfterMilliseconds={FailureTimeoutMilliseconds}",
-        $"--Cache:ClusterNodeTimeoutMilliseconds={FailureTimeoutMilliseconds}",
-        $"--Cache:FailoverTimeoutMilliseconds={3 * FailureTimeoutMilliseconds}",
+        $"--Cache:DownAfterMilliseconds={DetectionMilliseconds}",
+        $"--Cache:ClusterNodeTimeoutMilliseconds={DetectionMilliseconds}",
+        $"--Cache:FailoverTimeoutMilliseconds={FailoverTimeoutMilliseconds}",
     ];
 
     public override string ToString() => $"{Place}/{Topology}/{Server}/{Settings}";

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Operations.Cases;
 using Operations.Deployments;
 
@@ -24,32 +23,31 @@ internal sealed class Coordinator(Options options)
 
         var product = await Product.BuildAsync(options.Checkout);
         var from = options.From is null ? null : await Product.BuildAsync(options.From);
-        var logs = $"{Product.Repository}/artifacts/operations/logs/{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}";
+        var logs = Log.CreateDirectoryName(Product.Repository);
         int[] weights = [.. worlds.Select(world => Math.Max(1, Plan.ListMoves(world, options).Length))];
         var counts = Plan.Divide(options.Count ?? DefaultCount, weights);
         var sequences = Plan.Divide(options.Sequences ?? ((options.Count ?? DefaultCount) / 10), weights);
         var deadline = Wait.Now + TimeSpan.FromMinutes(options.Minutes ?? TimeSpan.FromDays(365).TotalMinutes);
         Console.WriteLine($"Testing {worlds.Length} topologies with --seed {options.Seed}");
-        var parallel = options.Measures ? 1 : options.Parallel;
         await Parallel.ForAsync(
             0,
             worlds.Length,
-            new ParallelOptions { MaxDegreeOfParallelism = parallel },
+            new ParallelOptions { MaxDegreeOfParallelism = options.Parallel },
             async (index, _) => await RunWorkerAsync(new(options, $"{worlds[index]}", product, from, logs)
             {
                 Count = counts[index],
                 Sequences = sequences[index],
 
                 // Leave an equal share of the remaining time to the topologies that haven't started.
-                TimeLimit = (deadline - Wait.Now) * Math.Min(1, (double)parallel / (worlds.Length - index)),
+                TimeLimit = (deadline - Wait.Now) * Math.Min(1, (double)options.Parallel / (worlds.Length - index)),
             }));
         return _report.PrintSummary();
     }
 
     private World[] SelectWorlds()
     {
-        World[] worlds = options.Rerun is { } test ? [World.Parse(test)]
-            : options.Measures ? [.. World.All.Where(world => world.Settings == "default" && options.Selects($"{world}"))]
+        World[] worlds = options.Rerun is { } test
+            ? [World.Parse(test)]
             : [.. World.All.Where(world => Plan.ListMoves(world, options).Length > 0)];
         foreach (var server in worlds.Where(world => world.ServerDirectory is null).Select(world => world.Server).Distinct())
         {
@@ -68,23 +66,7 @@ internal sealed class Coordinator(Options options)
             return;
         }
 
-        using var worker = Processes.Start(Worker.GetCommand(assignment), line =>
-        {
-            if (!line.StartsWith('{'))
-            {
-                Console.WriteLine($"{assignment.World}: {line}");
-            }
-            else if (options.Measures)
-            {
-                _report.Add(JsonSerializer.Deserialize<Figure>(line)!);
-            }
-            else
-            {
-                _report.Add(JsonSerializer.Deserialize<Result>(line)!);
-            }
-        });
-        await worker.WaitForExitAsync();
-        if (worker.ExitCode != 0)
+        if (!await Worker.StartAsync<Result>(assignment, _report.Add))
         {
             _report.AddCrash(assignment.World);
         }

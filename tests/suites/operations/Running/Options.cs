@@ -63,7 +63,7 @@ internal sealed record Options
         ["--rerun", var value, .. var rest] => Parse(options with { Rerun = value }, rest),
         ["--product", var value, .. var rest] => Parse(options with { Checkout = FindBuild(value) }, rest),
         ["--from", var value, .. var rest] => Parse(options with { From = FindBuild(value) }, rest),
-        ["--measure", .. var rest] => Parse(options with { Measures = true }, rest),
+        ["--benchmark", .. var rest] => Parse(options with { Measures = true }, rest),
         ["--quick", .. var rest] => Parse(
             options with
             {

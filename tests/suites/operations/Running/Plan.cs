@@ -1,3 +1,4 @@
+using Operations.Benchmark;
 using Operations.Cases;
 using Operations.Deployments;
 
@@ -15,6 +16,9 @@ internal sealed record Assignment(Options Options, string World, Product Product
     public int Count { get; init; }
 
     public int Sequences { get; init; }
+
+    /// <summary>Gets the trial to measure, or null to run cases.</summary>
+    public Trial? Trial { get; init; }
 
     /// <summary>Gets the time after which the worker starts no case.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.MaxValue;
@@ -55,7 +59,7 @@ internal static class Plan
     /// <summary>Creates a sequence of random operations with random faults. At most one of them depends on the topology's size.</summary>
     public static Case CreateSequence(World world, Move[] moves, Random random)
     {
-        string[] faults = [.. Interruption.GeneralFaults];
+        string[] faults = [.. Interruption.GetGeneralFaults(world)];
         var sequence = new List<Move>();
         for (var index = 0; index < SequenceLength; index++)
         {

@@ -7,7 +7,6 @@ namespace Operations.Running;
 internal sealed class Report(Options options)
 {
     private readonly ConcurrentQueue<Result> _results = [];
-    private readonly ConcurrentQueue<Figure> _figures = [];
     private int _crashes;
 
     public void Add(Result result)
@@ -23,12 +22,6 @@ internal sealed class Report(Options options)
             + (result.Log is null ? "" : $"\n  Log: {result.Log}"));
     }
 
-    public void Add(Figure figure)
-    {
-        _figures.Enqueue(figure);
-        Console.WriteLine($"{figure.World}, {figure.Name}, {figure.Checkout}: {figure.Milliseconds:F0} ms");
-    }
-
     public void AddCrash(string world)
     {
         Interlocked.Increment(ref _crashes);
@@ -38,18 +31,10 @@ internal sealed class Report(Options options)
     /// <summary>Prints the totals, and returns whether something ran and everything passed.</summary>
     public bool PrintSummary()
     {
-        if (options.Measures)
-        {
-            PrintFigures();
-        }
-        else
-        {
-            PrintCounts();
-        }
-
+        PrintCounts();
         var failed = _results.Count(result => result.Error is not null);
-        Console.WriteLine($"{_results.Count - failed + _figures.Count} passed, {failed + _crashes} failed");
-        return failed + _crashes == 0 && _results.Count + _figures.Count > 0;
+        Console.WriteLine($"{_results.Count - failed} passed, {failed + _crashes} failed");
+        return failed + _crashes == 0 && !_results.IsEmpty;
     }
 
     private void PrintCounts()
@@ -69,16 +54,5 @@ internal sealed class Report(Options options)
             $"{name,-52}{results.Length,7}{results.Sum(result => result.Interrupted),13}"
             + $"{results.Sum(result => result.Acknowledged.Sum()),10}{results.Sum(result => result.Excused),9}"
             + $"{results.Count(result => result.Error is not null),8}");
-    }
-
-    private void PrintFigures()
-    {
-        Console.WriteLine($"\n{"Milliseconds",-90}{"Median",8}{"Min",8}{"Max",8}{"Runs",6}");
-        foreach (var group in _figures.GroupBy(figure => $"{figure.World}, {figure.Name}, {figure.Checkout}").OrderBy(group => group.Key))
-        {
-            double[] times = [.. group.Select(figure => figure.Milliseconds).Order()];
-            var median = (times[(times.Length - 1) / 2] + times[times.Length / 2]) / 2;
-            Console.WriteLine($"{group.Key,-90}{median,8:F0}{times[0],8:F0}{times[^1],8:F0}{times.Length,6}");
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Operations.Cases;
 using Operations.Deployments;
+using Operations.Deployments.Published;
 
 namespace Operations.Running;
 
@@ -14,27 +15,36 @@ internal sealed class Worker(Assignment assignment)
     /// <summary>The minimum number of faults per operation, which keeps the undisturbed runs from using most of the time.</summary>
     private const int MinFaultsPerOperation = 4;
 
-    /// <summary>Creates the container network, and limits name resolution to a hosts file that lists the running containers.</summary>
-    private const string Setup = $"""
-        mount -t tmpfs none /run && mkdir {Deployment.Work}
-        echo '127.0.0.1 localhost' >/run/hosts && mount --bind /run/hosts /etc/hosts
-        echo 'hosts: files' >/run/nsswitch.conf && mount --bind /run/nsswitch.conf /etc/nsswitch.conf
-        ip link set lo up
-        ip link add bridge0 address 02:42:0a:63:00:01 up type bridge
-        ip address add 10.99.0.1/24 dev bridge0
-        """;
+    private const string Setup = $"mount -t tmpfs none /run && mkdir {Deployment.Work}\n{Network.Setup}";
 
     private readonly World _world = World.Parse(assignment.World);
     private readonly CaseRunner _runner = new(assignment.Product, assignment.From);
 
     private bool HasTime => Wait.Now < assignment.TimeLimit;
 
-    /// <summary>Returns the command that starts a worker. The shell stays as the first process, so that it reaps orphans.</summary>
-    public static string[] GetCommand(Assignment assignment) =>
-    [
-        "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", $"{Setup}\n\"$@\"; exit", "sh",
-        Processes.Dotnet, typeof(Worker).Assembly.Location, Command, JsonSerializer.Serialize(assignment),
-    ];
+    /// <summary>Starts a worker, passes each of its results to a callback, and returns whether it exited normally.</summary>
+    public static async Task<bool> StartAsync<T>(Assignment assignment, Action<T> onResult)
+    {
+        // The shell stays as the first process, so that it reaps orphans.
+        string[] command =
+        [
+            "unshare", "--net", "--mount", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", $"{Setup}\n\"$@\"; exit", "sh",
+            Processes.Dotnet, typeof(Worker).Assembly.Location, Command, JsonSerializer.Serialize(assignment),
+        ];
+        using var worker = Processes.Start(command, line =>
+        {
+            if (line is ['{', ..] or ['[', '{', ..])
+            {
+                onResult(JsonSerializer.Deserialize<T>(line)!);
+            }
+            else
+            {
+                Console.WriteLine($"{assignment.World}: {line}");
+            }
+        });
+        await worker.WaitForExitAsync();
+        return worker.ExitCode == 0;
+    }
 
     /// <summary>Runs the assignment. The kernel ends all remaining processes when the worker exits.</summary>
     public async Task RunAsync()
@@ -44,9 +54,9 @@ internal sealed class Worker(Assignment assignment)
             throw new InvalidOperationException("A worker must run in its own namespaces.");
         }
 
-        if (assignment.Options.Measures)
+        if (assignment.Trial is { } trial)
         {
-            await Measurement.RunAsync(_world, assignment, figure => Console.WriteLine(JsonSerializer.Serialize(figure)));
+            Console.WriteLine(JsonSerializer.Serialize(await trial.RunAsync(_world, assignment.Product, assignment.Logs)));
         }
         else if (assignment.Options.Rerun is { } text)
         {

@@ -19,6 +19,9 @@ internal static class Log
         }
     }
 
+    public static string CreateDirectoryName(string repository) =>
+        $"{repository}/artifacts/operations/logs/{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}";
+
     public static void Clear() => Lines.Clear();
 
     public static Task SaveAsync(string path) => File.WriteAllLinesAsync(path, Lines);

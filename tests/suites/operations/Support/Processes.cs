@@ -77,8 +77,26 @@ internal static class Processes
         Array.ForEach([.. children.Union(GetChildren(processId))], child => SignalTree(child, signal));
     }
 
-    public static int[] GetChildren(int processId) =>
-        [.. ReadProcFile(processId, $"task/{processId}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
+    /// <summary>Returns the children of all threads of a process. The result is empty if the process has exited.</summary>
+    public static int[] GetChildren(int processId)
+    {
+        try
+        {
+            return
+            [
+                .. Directory.GetDirectories($"/proc/{processId}/task")
+                    .Select(task => ReadProcFile(processId, $"task/{Path.GetFileName(task)}/children"))
+                    .SelectMany(children => children.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Select(int.Parse),
+            ];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns a process and its descendants.</summary>
+    public static int[] GetTree(int processId) => [processId, .. GetChildren(processId).SelectMany(GetTree)];
 
     /// <summary>Reads a file from a process's directory in <c>/proc</c>. The result is empty if the process has exited.</summary>
     public static string ReadProcFile(int processId, string name)

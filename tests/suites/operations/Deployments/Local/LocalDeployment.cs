@@ -8,10 +8,14 @@ using TestServers;
 namespace Operations.Deployments.Local;
 
 /// <summary>Runs a topology with persistent data under an AppHost, and operates it with the dashboard's commands.</summary>
-internal sealed class LocalDeployment(World world, Product product, Size size, bool reportsCommands) : Deployment(world, product, size)
+internal sealed class LocalDeployment(World world, Product product, Size size) : Deployment(world, product, size)
 {
     private const string Topology = "cache";
     private const int CommandPort = 26_900;
+    private const int FirstNodePort = 26_000;
+
+    /// <summary>The number of ports that are reserved for nodes. The relays use the same number of ports after them.</summary>
+    private const int NodePorts = 32;
 
     /// <summary>The port to which <c>server.sh</c> sends a server's output.</summary>
     private const int LogPort = 26_901;
@@ -38,10 +42,12 @@ internal sealed class LocalDeployment(World world, Product product, Size size, b
 
     public override async Task CreateAsync()
     {
-        await PrepareWorkDirectoryAsync(("Local/server.sh", "server"));
+        await PrepareWorkDirectoryAsync("Local/server.sh");
         await File.WriteAllTextAsync($"{Work}/shims/server", $"{World.ServerDirectory}/redis-server");
         await File.WriteAllTextAsync($"{Work}/shims/log-port", $"{LogPort}");
-        await CommandRelay.RedirectAsync(reportsCommands);
+        var rules = Enumerable.Range(FirstNodePort, NodePorts).Select(port =>
+            $"-A OUTPUT -p tcp --dport {port} -m owner --gid-owner {CommandRelay.Group} -j REDIRECT --to-ports {port + NodePorts}\n");
+        await Processes.RunAsync("sh", "-c", $"echo '*filter\nCOMMIT\n*nat\n{string.Concat(rules)}COMMIT' | iptables-restore");
         _logs.Start();
         _ = _logs.ServeAsync(ReadLogAsync);
         await LaunchAsync(Step.AppHost);
@@ -145,11 +151,11 @@ internal sealed class LocalDeployment(World world, Product product, Size size, b
             var dotnet = Path.GetDirectoryName(Processes.Dotnet);
             _appHost = Processes.Start(
                 [
-                    "setpriv", $"--regid={CommandRelay.AppHostGroup}", "--clear-groups", "env", "-i", "-C", Product.AppHostDirectory,
+                    "setpriv", $"--regid={CommandRelay.Group}", "--clear-groups", "env", "-i", "-C", Product.AppHostDirectory,
                     $"PATH={Work}/shims:{World.ServerDirectory}:{dotnet}:{Processes.SystemPath}", $"HOME={Work}", $"TMPDIR={Work}",
                     $"DOTNET_ROOT={dotnet}", Processes.Dotnet, Product.AppHost, .. World.GetArguments(_declaredSize),
                     $"--CommandPort={CommandPort}", "--Cache:Runtime=Process", "--Cache:Tls=false", "--Cache:SpareNodes=2",
-                    $"--Cache:Password={Connection.Password}", $"--Cache:FirstPort={CommandRelay.FirstNodePort}",
+                    $"--Cache:Password={Connection.Password}", $"--Cache:FirstPort={FirstNodePort}",
                     $"--Cache:DataDirectory={Work}/data", "--Logging:Console:FormatterName=simple",
                     "--Logging:Console:FormatterOptions:SingleLine=true",
                     "--Logging:LogLevel:Microsoft.Extensions.Diagnostics.HealthChecks=None",
@@ -201,7 +207,10 @@ internal sealed class LocalDeployment(World world, Product product, Size size, b
                 if (relay is null && line.Contains("Running mode=", StringComparison.Ordinal))
                 {
                     _ports[node] = int.Parse(line[(line.LastIndexOf('=') + 1)..].TrimEnd('.'));
-                    relay = new(_ports[node], command => OnCommandAsync(Step.AppHost, node, command));
+                    relay = new(
+                        new(IPAddress.Loopback, _ports[node] + NodePorts),
+                        GetAddress(node)!,
+                        (_, command) => OnCommandAsync(Step.AppHost, node, command));
                 }
 
                 OnLogLine(node, line);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using TestServers;
 
 namespace Operations.Deployments.Published;
@@ -20,21 +21,25 @@ internal sealed class Container
     /// <summary>Starts a container.</summary>
     /// <param name="node">The name of the service.</param>
     /// <param name="service">The definition of the service.</param>
-    /// <param name="number">The last byte of the container's IP address.</param>
-    /// <param name="image">The bind mounts and the environment variables that stand in for the image.</param>
+    /// <param name="address">The container's IP address.</param>
+    /// <param name="image">The stand-in for the image.</param>
+    /// <param name="isRelayed">Whether the agent's connections to servers are redirected to their relays.</param>
     /// <param name="onLine">Receives the container's output.</param>
-    public Container(string node, Service service, int number, (string[] Mounts, string[] Variables) image, Action<string> onLine)
+    public Container(string node, Service service, IPAddress address, Image image, bool isRelayed, Action<string> onLine)
     {
-        (_service, Number) = (service, number);
-        Address = new(IPAddress.Parse($"10.99.0.{number}"), Deployment.IsSentinel(node) ? 26379 : 6379);
+        (_service, Number) = (service, address.GetAddressBytes()[^1]);
+        Address = new(address, Deployment.IsSentinel(node) ? Network.SentinelPort : Network.ServerPort);
         _environment = ["env", "-i", "-C", "/data", .. image.Variables, .. service.Environment.Select(pair => $"{pair.Key}={pair.Value}")];
+        var prefixLength = address.AddressFamily == AddressFamily.InterNetwork ? 24 : 64;
         var link = $"veth{Interlocked.Increment(ref _links)}";
         var volumes = service.Volumes.Select(volume => volume.Split(':'))
             .Select(parts => $"{(parts[0].StartsWith('.') ? $"{service.Directory}/{parts[0]}" : CreateVolume(parts[0]))}:{parts[1]}");
         _process = Processes.Start(
             [
                 "unshare", "--net", "--mount", "--pid", "--fork", "sh", $"{AppContext.BaseDirectory}Deployments/Published/container.sh",
-                GetRoot(node), link, $"{number}", service.User, .. image.Mounts, .. volumes, "--", .. _environment, .. service.Entrypoint,
+                GetRoot(node), link, $"02:42:0a:63:00:{Number:x2}", $"{address}/{prefixLength}", service.User, $"{CommandRelay.Group}",
+                isRelayed ? Network.GetRedirections(Number) : "",
+                .. image.Mounts, .. volumes, "--", .. _environment, .. service.Entrypoint,
             ],
             onLine);
         Exited = CleanUpAsync(link);
@@ -52,6 +57,12 @@ internal sealed class Container
     /// <summary>Gets the ID of the container's first process, or null if there's none.</summary>
     public int? ProcessId =>
         _process.HasExited ? null : _firstProcess ??= Processes.GetChildren(_process.Id) is [var first, ..] ? first : null;
+
+    /// <summary>Gets the ID of the agent's process, which is a child of the entry point, or null if it isn't running.</summary>
+    public int? AgentId => Find(ProcessId is { } first ? Processes.GetChildren(first) : [], "dotnet");
+
+    /// <summary>Gets the ID of the server's process, or null if it isn't running.</summary>
+    public int? ServerId => Find(ProcessId is { } first ? Processes.GetTree(first) : [], "redis-server", "valkey-server", "RaftNode");
 
     public static string GetRoot(string node) => $"{Deployment.Work}/roots/{node}";
 
@@ -90,6 +101,9 @@ internal sealed class Container
         "nsenter", $"--target={ProcessId}", "--net", "--mount", "--pid", "--root", $"--setuid={_service.User}", $"--setgid={_service.User}",
         .. _environment, "timeout", "20", .. command,
     ]);
+
+    private static int? Find(int[] processes, params string[] names) =>
+        processes.Cast<int?>().FirstOrDefault(process => names.Contains(Processes.ReadProcFile(process!.Value, "comm").TrimEnd()));
 
     private static bool HandlesTermination(string status) =>
         status.Split('\t') is ["SigCgt:", var mask] && (Convert.ToUInt64(mask, 16) & (1UL << (Signals.Terminate - 1))) != 0;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
-using System.Text;
+using TestServers;
 
 namespace Operations.Deployments.Published;
 
@@ -9,13 +8,10 @@ namespace Operations.Deployments.Published;
 /// Runs the published services unedited, as Docker Compose would. A container gets the lowest free address each time it starts, and its
 /// name resolves only while it runs.
 /// </summary>
-internal sealed class PublishedDeployment(World world, Product product, Size size, bool reportsCommands) : Deployment(world, product, size)
+internal class PublishedDeployment(World world, Product product, Size size) : Deployment(world, product, size)
 {
-    /// <summary>The port on which <c>cli.sh</c> reports commands.</summary>
-    private const int StepPort = 7000;
-
-    /// <summary>The fixed size of the hosts file. It's overwritten in one write, so that a lookup never finds it empty.</summary>
-    private const int HostsBytes = 1024;
+    /// <summary>The time after which Docker first restarts a container that has exited.</summary>
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The time allowed for a resize. Redis 7.0 moves one slot at a time.</summary>
     private static readonly TimeSpan ResizeTimeout = TimeSpan.FromMinutes(4);
@@ -24,23 +20,36 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
     private readonly ConcurrentDictionary<string, Service> _created = new();
     private readonly Dictionary<string, int> _lastNumbers = [];
     private readonly Dictionary<string, int> _reservedNumbers = [];
-    private readonly TcpListener _steps = new(IPAddress.Any, StepPort);
     private readonly Lock _lock = new();
     private Dictionary<string, Service> _services = [];
     private bool _isDisposed;
+    private bool _resolvesNames = true;
 
     public override string[] Nodes => [.. _services.Keys.Union(_created.Keys).Order(StringComparer.Ordinal)];
 
+    /// <summary>Gets the size of the file system that each server gets for its data, or null for no limit.</summary>
+    public int? DiskMegabytes { get; set; }
+
+    // The firewall rules and the relays use IPv4.
+    private bool IsRelayed => World is { IsMeasured: false, IsIPv6: false };
+
     public override async Task CreateAsync()
     {
-        await PrepareWorkDirectoryAsync(reportsCommands ? [("Published/cli.sh", "cli"), ("Published/server.sh", "server")] : []);
-        _steps.Start();
-        _ = ServeStepsAsync();
+        await PrepareWorkDirectoryAsync(IsRelayed && !World.IsRaft ? "Published/server.sh" : null);
+        await Image.CreateRuntimeAsync();
+        await (World.IsIPv6 ? Network.AddIPv6Async() : Task.CompletedTask);
         await PublishAsync(Product, Size!);
+        foreach (var volume in DiskMegabytes is null ? [] : Servers.Select(Container.GetVolume))
+        {
+            await Processes.RunAsync("mount", "--mkdir", "-t", "tmpfs", "-o", $"size={DiskMegabytes}m", "none", volume);
+        }
+
         await UpAsync();
     }
 
-    public override IPEndPoint? GetAddress(string node) => _running.GetValueOrDefault(node)?.Address;
+    public Container? GetContainer(string node) => _running.GetValueOrDefault(node);
+
+    public override IPEndPoint? GetAddress(string node) => GetContainer(node)?.Address;
 
     public override async Task<string?> CheckHealthAsync(params string[] nodes)
     {
@@ -71,7 +80,7 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
     /// <summary>Replaces the deployment files. Existing containers keep their definitions.</summary>
     public async Task PublishAsync(Product product, Size target)
     {
-        _services = Service.ReadAll(await product.PublishAsync(World.GetArguments(target)));
+        _services = ReadServices(await product.PublishAsync(World.GetArguments(target)));
         (Product, Size) = (product, target);
     }
 
@@ -90,6 +99,23 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
     {
         Log.Write($"erasing the disk of {node}");
         return Processes.RunAsync("rm", "-rf", Container.GetVolume(node), Container.GetRoot(node));
+    }
+
+    /// <summary>Kills a node, and keeps it down.</summary>
+    public Task KillAsync(string node)
+    {
+        Signal(node, Signals.Kill);
+        return StopAsync(node);
+    }
+
+    /// <summary>Makes the names of all containers resolve, or none.</summary>
+    public void SetNameResolution(bool isWorking)
+    {
+        lock (_lock)
+        {
+            _resolvesNames = isWorking;
+            WriteHosts();
+        }
     }
 
     /// <summary>Makes a node start with the address that a stopped node had.</summary>
@@ -123,10 +149,11 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
             _isDisposed = true;
         }
 
-        _steps.Dispose();
         await Task.WhenAll(_running.Values.Select(container => container.KillAsync()));
         await Wait.UntilAsync(() => _running.IsEmpty, RecoveryTimeout);
     }
+
+    protected virtual Dictionary<string, Service> ReadServices(string directory) => Service.ReadAll(directory);
 
     protected override int? GetProcessId(string node) => _running.GetValueOrDefault(node)?.ProcessId;
 
@@ -135,6 +162,7 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
         // A container that has just been killed may still hold its address.
         await Wait.UntilAsync(() => !_running.ContainsKey(node) || GetProcessId(node) is not null, RecoveryTimeout, 5);
         Container container;
+        CommandRelay? relay;
         lock (_lock)
         {
             if (_isDisposed || !ShouldRun(node) || _running.ContainsKey(node) || !Nodes.Contains(node))
@@ -142,17 +170,19 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
                 return;
             }
 
-            int[] taken = [.. _running.Values.Select(other => other.Number)];
-            var number = _reservedNumbers.Remove(node, out var reserved) && !taken.Contains(reserved)
-                ? reserved
-                : Enumerable.Range(2, 250).Except(taken).Except(_reservedNumbers.Values).First();
-            Log.Write($"starting {node} at 10.99.0.{number}");
-            container = new(node, _created.GetOrAdd(node, name => _services[name]), number, DescribeImage(), line => OnLogLine(node, line));
+            var number = ChooseNumber(node);
+            var (address, service) = (Network.GetAddress(number, World.IsIPv6), _created.GetOrAdd(node, name => _services[name]));
+            Log.Write($"starting {node} at {address}");
+            container = new(node, service, address, Image.For(World, Product), IsRelayed, line => OnLogLine(node, line));
+            relay = IsRelayed
+                ? new(Network.GetRelayAddress(number), container.Address, (caller, command) =>
+                    OnCommandAsync(FindNode($"{caller}", 0) ?? node, node, command))
+                : null;
             (_running[node], _lastNumbers[node]) = (container, number);
             WriteHosts();
         }
 
-        _ = SuperviseAsync(node, container);
+        _ = SuperviseAsync(node, container, relay);
         await container.WaitForStartAsync();
     }
 
@@ -163,24 +193,24 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
         await Task.WhenAll(_services.Keys.Select(StartAsync));
     }
 
-    private (string[] Mounts, string[] Variables) DescribeImage()
+    private int ChooseNumber(string node)
     {
-        var dotnet = Path.GetDirectoryName(Processes.Dotnet);
-        string[] mounts =
-        [
-            "/usr:/usr", "/etc:/etc", "/dev:/dev", $"{Work}/shims:/shims", $"{Path.GetDirectoryName(World.ServerDirectory)}:/server",
-            .. World.IsRaft ? [$"{dotnet}:/dotnet", $"{Product.Checkout}/RaftNode/bin/Release/net10.0:/app"] : Array.Empty<string>(),
-        ];
-        return (mounts,
-        [
-            "PATH=/shims:/server/bin:/usr/bin", "DOTNET_ROOT=/dotnet", $"STEP_PORT={StepPort}",
-            $"READ_ONLY_COMMANDS={Step.ReadOnlyCommands}",
-        ]);
+        // Stock servers refer to each other by address, so the benchmark keeps the addresses fixed.
+        if (World.IsMeasured)
+        {
+            return Network.Numbers.ElementAt(Array.IndexOf(Nodes, node));
+        }
+
+        int[] taken = [.. _running.Values.Select(other => other.Number)];
+        return _reservedNumbers.Remove(node, out var reserved) && !taken.Contains(reserved)
+            ? reserved
+            : Network.Numbers.Except(taken).Except(_reservedNumbers.Values).First();
     }
 
-    private async Task SuperviseAsync(string node, Container container)
+    private async Task SuperviseAsync(string node, Container container, CommandRelay? relay)
     {
         await container.Exited;
+        relay?.Dispose();
         lock (_lock)
         {
             _running.TryRemove(node, out _);
@@ -190,31 +220,16 @@ internal sealed class PublishedDeployment(World world, Product product, Size siz
         OnExit(node);
         if (!container.IsEnding)
         {
-            // Apply the restart policy.
-            await Wait.ForAsync(TimeSpan.FromSeconds(1));
+            await Wait.ForAsync(RestartDelay);
             await LaunchAsync(node);
         }
     }
 
-    private void WriteHosts()
-    {
-        var text = "127.0.0.1 localhost\n" + string.Concat(_running.Select(node => $"{node.Value.Address.Address} {node.Key}\n"));
-        using var file = File.OpenHandle("/run/hosts", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-        RandomAccess.Write(file, Encoding.ASCII.GetBytes(text.PadRight(HostsBytes, '\n')), 0);
-    }
+    private void WriteHosts() =>
+        Network.WriteHosts(_running.Where(_ => _resolvesNames).Select(node => (node.Key, node.Value.Address.Address)));
 
     private async Task<(bool Succeeded, string Output)> ExecuteAsync(string node, Func<Service, string[]> command) =>
         _running.TryGetValue(node, out var container) && _created.TryGetValue(node, out var service)
             ? await container.ExecuteAsync(command(service))
             : (false, "it isn't running");
-
-    private Task ServeStepsAsync() => _steps.ServeAsync(async socket =>
-    {
-        using var connection = new Connection(socket);
-        if (await connection.ReadCommandAsync() is [var caller, var host, var command])
-        {
-            var drops = await OnCommandAsync(caller, FindNode(host, 6379), command.Split(' '));
-            await connection.WriteAsync(drops ? "+drop\r\n" : "+deliver\r\n");
-        }
-    });
 }

@@ -29,13 +29,19 @@ internal sealed partial record Service
     /// <summary>Gets the directory that relative bind mounts start from.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>Reads the services of a published directory, with every parameter set to the suite's password.</summary>
+    /// <summary>Reads the nodes of a published directory. The image provides the runtime, so its service and volume are left out.</summary>
     public static Dictionary<string, Service> ReadAll(string directory)
     {
-        var text = Parameter().Replace(File.ReadAllText($"{directory}/docker-compose.yaml"), Connection.Password);
+        var text = Parameter().Replace(
+            File.ReadAllText($"{directory}/docker-compose.yaml"),
+            parameter => parameter.Value.Contains("SECRET", StringComparison.Ordinal) ? "node-secret" : Connection.Password);
         var services = new DeserializerBuilder().WithNamingConvention(UnderscoredNamingConvention.Instance).IgnoreUnmatchedProperties()
             .Build().Deserialize<Dictionary<string, Dictionary<string, Service>>>(text)["services"];
-        return services.ToDictionary(service => service.Key, service => Resolve(service.Value) with { Directory = directory });
+        return services.Where(service => service.Value.Image?.Contains("dotnet/runtime:", StringComparison.Ordinal) != true)
+            .ToDictionary(service => service.Key, service => WithoutRuntime(Resolve(service.Value)) with { Directory = directory });
+
+        static Service WithoutRuntime(Service node) =>
+            node with { Volumes = [.. node.Volumes.Where(volume => volume.Split(':')[1] != Published.Image.RuntimeTarget)] };
 
         Service Resolve(Service own) => own.Extends is not null && Resolve(services[own.Extends["service"]]) is var parent
             ? parent with

@@ -1,14 +1,19 @@
 #!/bin/sh
 # Sets up a container in new network, mount and PID namespaces, and becomes its first process.
-#   container.sh ROOT LINK NUMBER USER SOURCE:TARGET... -- COMMAND...
+#   container.sh ROOT LINK MAC ADDRESS/PREFIX USER GROUP FIREWALL_RULES SOURCE:TARGET... -- COMMAND...
 set -eu
-root=$1 link=$2 number=$3 user=$4
-shift 4
+root=$1 link=$2 mac=$3 address=$4 user=$5 group=$6 rules=$7
+shift 7
+
+# Skip duplicate address detection, which delays the use of an IPv6 address, and let the rules redirect connections to 127.0.0.1.
+case $address in *:*) address="$address nodad" ;; esac
+echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet
+[ -z "$rules" ] || echo "$rules" | iptables-restore
 
 # /proc still belongs to the worker, so its process 1 is in the network namespace that has the bridge.
 ip -batch - <<END
-link add eth0 address 02:42:0a:63:00:$(printf %02x "$number") type veth peer name $link netns /proc/1/ns/net
-address add 10.99.0.$number/24 dev eth0
+link add eth0 address $mac type veth peer name $link netns /proc/1/ns/net
+address add $address dev eth0
 link set eth0 up
 link set lo up
 END
@@ -25,4 +30,6 @@ while [ "$1" != -- ]; do
 done
 shift
 mount -t proc proc "$root/proc"
-exec chroot --userspec="$user:$user" "$root" "$@" </dev/null
+
+# server.sh needs the capability to leave the group.
+exec chroot "$root" setpriv --reuid="$user" --regid="$group" --clear-groups --inh-caps=+setgid --ambient-caps=+setgid "$@" </dev/null
