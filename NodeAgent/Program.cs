@@ -1,1 +1,13 @@
-return 1;
+using NodeAgent.Host;
+using NodeAgent.Host.Common;
+using NodeAgent.Host.Platform;
+
+// Each command is in a separate method, so that a probe doesn't load the assemblies that only the agent needs.
+return args switch
+{
+    [var directory, HealthProbe.Ready or HealthProbe.Alive] => HealthProbe.Run(directory, args[1]),
+    [var directory] => NodeRunner.Run(directory),
+    [var directory, "start"] => NodeRunner.Run(directory),
+    [_, "leave" or "promote" or "resized", ..] => OperatorCommand.Run(args[1..]),
+    _ => Output.Fail("Usage: sh SCRIPT [start|ready|alive|leave|promote|resized [SHAPE]]"),
+};

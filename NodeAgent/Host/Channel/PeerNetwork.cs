@@ -1,0 +1,52 @@
+using System.Net;
+using NodeAgent.Core;
+using NodeAgent.Core.Messages;
+
+namespace NodeAgent.Host.Channel;
+
+/// <summary>Connects the core to the other agents, in both directions. It's used on the core's thread.</summary>
+/// <param name="identity">This node's identity.</param>
+/// <param name="port">The port on which the peers listen.</param>
+/// <param name="resolve">Looks up the addresses of a node.</param>
+/// <param name="hints">The saved addresses, or null if only the results of lookups can be used.</param>
+internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task<IPAddress[]>> resolve, AddressHints? hints) : IDisposable
+{
+    private readonly Dictionary<string, PeerLink> _links = [];
+    private AgentListener? _listener;
+    private IAgent? _agent;
+
+    /// <summary>Starts to pass requests and events to the core.</summary>
+    /// <param name="agent">The core.</param>
+    /// <param name="address">The local address to listen on, or null for all addresses.</param>
+    public void Start(IAgent agent, IPAddress? address = null)
+    {
+        _agent = agent;
+        _listener = new(identity, agent, connection => GetLink(connection.Peer).OnIncoming(connection));
+        _listener.Start(address, port);
+    }
+
+    public Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout) => GetLink(node).AskAsync(request, timeout);
+
+    public string? ExplainFailure(string node) => _links.GetValueOrDefault(node)?.Failure;
+
+    /// <summary>Closes all connections as an exit of the process would.</summary>
+    public void Dispose()
+    {
+        _listener?.Dispose();
+        foreach (var link in _links.Values)
+        {
+            link.Dispose();
+        }
+    }
+
+    private PeerLink GetLink(string node)
+    {
+        if (!_links.TryGetValue(node, out var link))
+        {
+            var addresses = new PeerAddresses(hints?.Get(node), () => resolve(node), address => hints?.Set(node, address));
+            _links[node] = link = new(node, port, identity, addresses, name => _agent?.OnDisconnected(name));
+        }
+
+        return link;
+    }
+}

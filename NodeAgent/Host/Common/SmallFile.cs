@@ -1,0 +1,105 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace NodeAgent.Host.Common;
+
+/// <summary>Reads and writes files that fit in memory.</summary>
+internal static class SmallFile
+{
+    public static bool IsFailure(Exception exception) => exception is IOException or UnauthorizedAccessException;
+
+    /// <summary>Returns the text of a file without surrounding white space, or null if it can't be read.</summary>
+    public static string? TryRead(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+        }
+        catch (Exception exception) when (IsFailure(exception))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Runs a file operation, and returns whether it succeeded.</summary>
+    public static bool Try(Action operation)
+    {
+        try
+        {
+            operation();
+            return true;
+        }
+        catch (Exception exception) when (IsFailure(exception))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Replaces a file atomically with one that only its owner can read, and creates its directory.</summary>
+    public static void WritePrivate(string path, string text) => Replace(path, Encoding.UTF8.GetBytes(text), isPrivate: true);
+
+    /// <summary>Replaces a file atomically with a line that other containers can read. Returns false on failure.</summary>
+    public static bool TryWriteLine(string path, string line) => Try(() => Replace(path, Encoding.UTF8.GetBytes(line + "\n")));
+
+    /// <summary>Replaces a file, so that neither a reader nor a crash sees partial contents.</summary>
+    public static void Replace(string path, byte[] contents, bool isPrivate = false, bool isDurable = false)
+    {
+        var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
+        var temporary = path + ".new";
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
+        if (isPrivate && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        File.Delete(temporary);
+        using (var file = new FileStream(temporary, options))
+        {
+            file.Write(contents);
+            if (isDurable)
+            {
+                Sync((int)file.SafeFileHandle.DangerousGetHandle(), temporary);
+            }
+        }
+
+        File.Move(temporary, path, overwrite: true);
+        if (isDurable)
+        {
+            SyncDirectory(directory);
+        }
+    }
+
+    /// <summary>Makes the changes to a directory's entries survive a power failure.</summary>
+    public static void SyncDirectory(string path)
+    {
+        var directory = Libc.Open(path, Libc.CloseOnExec, 0);
+        if (directory < 0)
+        {
+            throw CreateError(path);
+        }
+
+        try
+        {
+            Sync(directory, path);
+        }
+        finally
+        {
+            _ = Libc.Close(directory);
+        }
+    }
+
+    /// <summary>Flushes a file or a directory. Some network file systems don't support that, which isn't a failure.</summary>
+    private static void Sync(int file, string path)
+    {
+        if (Libc.Sync(file) != 0 && Marshal.GetLastPInvokeError() is not (Libc.InvalidArgument or Libc.NotSupported))
+        {
+            throw CreateError(path);
+        }
+    }
+
+    private static IOException CreateError(string path)
+    {
+        var error = Marshal.GetLastPInvokeError();
+        return new($"{Marshal.GetPInvokeErrorMessage(error)}: '{path}'", error);
+    }
+}

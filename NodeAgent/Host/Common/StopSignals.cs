@@ -1,0 +1,22 @@
+using System.Runtime.InteropServices;
+
+namespace NodeAgent.Host.Common;
+
+/// <summary>Handles SIGTERM and SIGINT, which would otherwise end the process at once.</summary>
+internal sealed class StopSignals(Action stop) : IDisposable
+{
+    private readonly PosixSignalRegistration _terminate = Register(PosixSignal.SIGTERM, stop);
+    private readonly PosixSignalRegistration _interrupt = Register(PosixSignal.SIGINT, stop);
+
+    public void Dispose()
+    {
+        _terminate.Dispose();
+        _interrupt.Dispose();
+    }
+
+    private static PosixSignalRegistration Register(PosixSignal signal, Action stop) => PosixSignalRegistration.Create(signal, context =>
+    {
+        context.Cancel = true;
+        stop();
+    });
+}

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Sockets;
+using NodeAgent.Host.Network;
+using RedisLib;
+using RedisLib.Resp;
+
+namespace NodeAgent.Host.Server;
+
+/// <summary>Manages the connections to this node's server and to the other servers of the topology. It's used on one thread.</summary>
+internal sealed class ServerClient(int port, RedisCommand? authenticate, CommandNames names, ServerTls? tls)
+{
+    /// <summary>The maximum number of idle connections to other servers. The one that has been idle longest is closed first.</summary>
+    private const int MaxIdle = 64;
+
+    private readonly List<Pooled> _idle = [];
+    private ServerConnection? _own;
+
+    /// <summary>Sends a pipeline to this node's server. The connection outlasts a timeout, so that pipelines always run in order.</summary>
+    public Task<IReadOnlyList<RespValue>?> SendAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout)
+    {
+        _own = _own is { IsClosed: false } ? _own : Open(new("127.0.0.1", port));
+        return _own.SendAsync(commands, timeout);
+    }
+
+    /// <summary>Sends a pipeline to any server, on a connection that nothing else is using.</summary>
+    public async Task<IReadOnlyList<RespValue>?> SendAsync(RedisEndpoint server, IReadOnlyList<RedisCommand> commands, TimeSpan timeout)
+    {
+        _ = _idle.RemoveAll(idle => idle.Connection.IsClosed);
+        var pooled = _idle.FindLast(idle => idle.Server == server) ?? new(server, Open(server));
+        _ = _idle.Remove(pooled);
+        var replies = await pooled.Connection.SendAsync(commands, timeout);
+        if (replies is null)
+        {
+            pooled.Connection.Dispose();
+            return null;
+        }
+
+        _idle.Add(pooled);
+        if (_idle.Count > MaxIdle)
+        {
+            _idle[0].Connection.Dispose();
+            _idle.RemoveAt(0);
+        }
+
+        return replies;
+    }
+
+    /// <summary>Closes the connection to this node's server after an exit. A process that the server forked can keep it open.</summary>
+    public void Disconnect() => _own?.Dispose();
+
+    private ServerConnection Open(RedisEndpoint server) => new(token => ConnectAsync(server, token), authenticate, names);
+
+    private async Task<Stream> ConnectAsync(RedisEndpoint server, CancellationToken cancellationToken)
+    {
+        var address = await Resolver.ResolveAsync(server.Host) is [var first, ..] && server.Port is > 0 and <= IPEndPoint.MaxPort
+            ? first
+            : throw new SocketException((int)SocketError.HostNotFound);
+        var stream = await Tcp.ConnectAsync(address, server.Port, cancellationToken);
+        try
+        {
+            return tls is null ? stream : await tls.AuthenticateAsync(stream, cancellationToken);
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
+    }
+
+    private sealed record Pooled(RedisEndpoint Server, ServerConnection Connection);
+}

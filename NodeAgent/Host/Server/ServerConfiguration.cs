@@ -1,0 +1,34 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
+using NodeAgent.Host.Common;
+
+namespace NodeAgent.Host.Server;
+
+/// <summary>Generates the server's configuration file.</summary>
+/// <exception cref="StartException">The password of a user is missing or invalid.</exception>
+internal sealed class ServerConfiguration(AgentSettings settings, NodeSecrets secrets, CommandNames names)
+{
+    private readonly string[] _users = [.. settings.Users.Select(user => Define(user, secrets.Read(user.PasswordVariable), settings.Kind))];
+
+    /// <summary>Returns the path of the file. It encodes the node's machine and zone, so that clients can read them from INFO.</summary>
+    public static string GetPath(string? machine, string? zone) =>
+        machine is null ? "/tmp/node.conf" : $"/tmp/placement/{machine}/{zone ?? "-"}/node.conf";
+
+    public static string Quote(string value) =>
+        $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>Returns the text of the file, which ends with the core's lines.</summary>
+    public string Render(NodeAddress address, IReadOnlyList<string> coreLines)
+    {
+        // Replace the secret last, because it can contain the other tokens.
+        var generated = settings.Configuration.Select(line => line
+            .Replace(AgentSettings.AddressToken, address.Host, StringComparison.Ordinal)
+            .Replace(AgentSettings.HostToken, address.Name, StringComparison.Ordinal)
+            .Replace(AgentSettings.SecretToken, Quote(secrets.NodeSecret), StringComparison.Ordinal));
+        return string.Join('\n', [.. generated, .. _users, .. names.UserConfiguration, .. coreLines, ""]);
+    }
+
+    private static string Define(AgentUser user, string password, NodeKind kind) =>
+        $"user {user.Name} on {(kind == NodeKind.Raft ? Quote($">{password}") : $"#{Credentials.Hash(password)}")} {user.Rules}";
+}

@@ -1,0 +1,104 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using NodeAgent.Core;
+using NodeAgent.Host.Common;
+
+namespace NodeAgent.Host.Server;
+
+/// <summary>Runs the server as a child process, and copies its output to the container's log.</summary>
+internal sealed class ServerProcess(IReadOnlyList<string> command)
+{
+    /// <summary>The exit code with which a shell reports a command that it can't run.</summary>
+    private const int NotFoundCode = 127;
+
+    /// <summary>The amount of output to keep. It's enough for the reason of a failed start.</summary>
+    private const int TailBytes = 8 * 1024;
+
+    /// <summary>The time to wait for the last output. A process that the server forked can keep the pipes open.</summary>
+    private static readonly TimeSpan OutputTimeout = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The time to wait for a killed server, which can be blocked by its disk.</summary>
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
+
+    private volatile Process? _process;
+
+    public async Task<ServerExit> RunAsync(string configurationPath)
+    {
+        var start = new ProcessStartInfo(command[0], [configurationPath, .. command.Skip(1)])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        Process process;
+        try
+        {
+            _process = process = Process.Start(start)!;
+        }
+        catch (Win32Exception exception)
+        {
+            Output.WriteLine(exception.Message);
+            return new(NotFoundCode, exception.Message);
+        }
+
+        List<byte> tail = [];
+        var copied = Task.WhenAll(
+            CopyAsync(process.StandardOutput, Console.OpenStandardOutput(), tail),
+            CopyAsync(process.StandardError, Console.OpenStandardError(), tail));
+        await process.WaitForExitAsync(CancellationToken.None);
+        _process = null;
+        var code = process.ExitCode;
+        process.Dispose();
+        _ = await Deadline.WaitAsync(copied, OutputTimeout);
+        lock (tail)
+        {
+            return new(code, Encoding.UTF8.GetString([.. tail]));
+        }
+    }
+
+    public void Stop(bool kill)
+    {
+        if (_process is { HasExited: false } process)
+        {
+            _ = Libc.Kill(process.Id, kill ? Libc.KillSignal : Libc.TerminateSignal);
+        }
+    }
+
+    /// <summary>Kills the server before the agent exits, because peers take that exit as evidence. It's thread-safe.</summary>
+    public void KillAndWait()
+    {
+        try
+        {
+            Stop(kill: true);
+            _ = _process?.WaitForExit(KillTimeout);
+        }
+        catch (InvalidOperationException)
+        {
+            // The server has just exited.
+        }
+    }
+
+    private static Task CopyAsync(StreamReader source, Stream target, List<byte> tail) => Task.Factory.StartNew(
+        () =>
+        {
+            using (source)
+            using (target)
+            {
+                var buffer = new byte[TailBytes];
+                while (source.BaseStream.Read(buffer) is > 0 and var count)
+                {
+                    lock (tail)
+                    {
+                        tail.AddRange(buffer.AsSpan(0, count));
+                        tail.RemoveRange(0, Math.Max(0, tail.Count - TailBytes));
+                    }
+
+                    Output.Write(target, buffer.AsSpan(0, count));
+                }
+            }
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
+}
