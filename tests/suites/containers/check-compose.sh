@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Publishes this application for Docker Compose and starts it with locally built images, as described in docs/reference/deployment.md.
-# Checks that data written through the API survives killing each topology's master and recreating all containers.
+# Checks that data written through the API survives killing each topology's master and recreating all containers. The cluster runs on
+# an image that has no C library for the agent's runtime.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 . scripts/prerequisites.sh
@@ -29,9 +30,10 @@ master_of() {
 }
 
 tests/suites/containers/build-image.sh redis-topologies-test:7.0
+tests/suites/containers/build-node-images.sh
 tests/suites/containers/build-project-images.sh RaftNode ApiService
-redis=()
-for topology in master-replica sentinel cluster; do redis+=("--Topologies:$topology:Image=redis-topologies-test" "--Topologies:$topology:Tag=7.0"); done
+redis=(--Topologies:{master-replica,sentinel,cluster}:Image=redis-topologies-test --Topologies:{master-replica,sentinel}:Tag=7.0
+  --Topologies:cluster:Tag=7.0-busybox "--Workloads:Defaults:RuntimeImage=$runtime_image")
 (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" --ApiPort=$port --Images:api=apiservice-test:local \
   "${redis[@]}" --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local) >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
 

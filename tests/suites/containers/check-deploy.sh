@@ -10,7 +10,8 @@ cd "$(dirname "$0")/../../.."
 # The application itself may be running on its default port.
 port=15190
 topologies=(master-replica sentinel cluster raft)
-settings=("--ApiPort=$port" --Images:api=apiservice-test:local --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local)
+settings=("--ApiPort=$port" --Images:api=apiservice-test:local --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local
+  "--Workloads:Defaults:RuntimeImage=$runtime_image")
 for topology in master-replica sentinel cluster; do
   settings+=("--Topologies:$topology:Image=redis-topologies-test" "--Topologies:$topology:Tag=7.0")
 done
@@ -26,6 +27,7 @@ version=$(sed -n 's|.*Aspire.AppHost.Sdk/\([^"]*\)".*|\1|p' AppHost/AppHost.cspr
 [ $# -gt 0 ] || dotnet tool install Aspire.Cli --version "$version" --tool-path "$work/tools" --verbosity quiet >/dev/null
 dotnet build AppHost -p:RunAnalyzers=false --disable-build-servers >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'The build failed.'; }
 tests/suites/containers/build-image.sh redis-topologies-test:7.0
+tests/suites/containers/build-node-images.sh
 docker image inspect raftnode-test:local apiservice-test:local >/dev/null 2>&1 || tests/suites/containers/build-project-images.sh RaftNode ApiService
 
 # aspire 'COMMAND [OPTION...]' [SETTING...]
@@ -53,7 +55,7 @@ write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
 reads() { api "$1/cache?key=$2" | grep --quiet "\"value\":\"$2 of $1\""; }
 all() { for topology in "${topologies[@]}"; do "$1" "$topology" "$2" || return; done; }
 containers() { docker ps --all --filter "label=com.docker.compose.project=$COMPOSE_PROJECT_NAME" "$@"; }
-has_healthy_nodes() { [ "$(containers --quiet --filter health=healthy --filter label=redis-topologies.script | wc -l)" = "$1" ]; }
+has_healthy_nodes() { [ "$(containers --quiet --filter health=healthy --filter label=redis-topologies.protocol | wc -l)" = "$1" ]; }
 has_no_containers() { [ -z "$(containers --quiet)" ]; }
 has_changed_setting() { compose exec -T "$1" sh -c 'REDISCLI_AUTH=$REDIS_PASSWORD redis-cli config get maxmemory' | grep --quiet 123456789; }
 # reports 'HOST COMMAND...' LINE: succeeds if a server's reply contains the line. The RaftNode image has no redis-cli.

@@ -1,6 +1,8 @@
 # Functions that start and check the application published in $work/compose, and remove it on exit. Source this file.
 
 work=$(mktemp -d)
+# The stand-in for the .NET runtime image, which build-node-images.sh builds.
+runtime_image=dotnet-test-runtime:10.0
 # Override the published project name, so that the check doesn't affect a running deployment of the same application.
 export COMPOSE_PROJECT_NAME=check-$$
 

@@ -34,7 +34,7 @@ topologies=("$@")
 [ $# -gt 0 ] || topologies=(master-replica sentinel cluster raft master-replica-on-raftnode)
 in_a_world() {
   unshare --mount --net --pid --fork --kill-child --mount-proc \
-    "tests/suites/deployment/$1" "$work/compose/scripts" "$PWD/RaftNode/bin/Release/net10.0" "${@:2}"
+    "tests/suites/deployment/$1" "$work/compose/nodes" "$PWD/RaftNode/bin/Release/net10.0" "${@:2}"
 }
 for topology in "${topologies[@]}"; do
   name=${topology%-on-raftnode}

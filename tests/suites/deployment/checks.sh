@@ -1,6 +1,6 @@
 # Starts a topology's machines, writes to them and verifies the writes. Source this file after world.sh, with $topology set.
 
-# The recovery timeout, in seconds. The slowest recovery, after the loss of a volume, takes about 30 seconds.
+# The recovery timeout, in seconds. It allows for a busy machine.
 patience=90
 declare -A script_of
 servers=() machines=()
@@ -50,19 +50,11 @@ await() {
   for machine; do
     until is_ready "$machine"; do
       [ $SECONDS -lt $deadline ] || end "$what: $machine is not ready after $patience s: $(on "$machine" "${script_of[$machine]}" ready)"
-      sleep 0.1
+      # A failing check starts a .NET process, so don't repeat it too often.
+      sleep 0.3
     done
   done
   took=$(($(milliseconds) - began))
-}
-
-# Waits until a sentinel has lost its connection to the master. By then it has tried to resolve every server and has saved the results.
-await_given_up() {
-  local deadline=$((SECONDS + patience))
-  until ask "$1" -p 26379 sentinel masters | grep -q disconnected; do
-    [ $SECONDS -lt $deadline ] || end "$1 did not notice the stopped master within $patience s"
-    sleep 0.1
-  done
 }
 
 # Writes up to 100,000 keys in batches. For each batch, records the writes that were acknowledged before the first failure.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests a published master-replica topology whose new master crashes after a manual FAILOVER, before it has recorded its role. The topology
-# must choose a master by itself, and must not choose a replica that is behind. check-deployment.sh runs this script in separate namespaces.
+# Tests a published master-replica topology whose new master crashes right after a handover, while the other replica is behind. The
+# topology must choose a master by itself, and must not choose that replica. check-deployment.sh runs this script in separate namespaces.
 #   interrupted-failover.sh PUBLISHED_DIRECTORY RAFTNODE_DIRECTORY STATE_DIRECTORY NEW_SIZE
 set -uo pipefail
 here=$(dirname "$0")
@@ -11,22 +11,15 @@ published=$1 server=$2 world=$3 size=$4 topology=master-replica
 old=$topology-1 stale=$topology-2 new=$topology-3
 event="failover cut short, size $size"
 
-has_recorded() { grep -qsx "$2" "$world/$1/data/master"; }
-has_append_only_file() { [ "$(ask "$1" info persistence | grep -cE '^aof_rewrite_(in_progress|scheduled):0')" = 2 ]; }
 is_synchronized() { [ "$(ask "$old" dbsize)" = "$(ask "$new" dbsize)" ]; }
 has_master() { [ -n "$(master)" ]; }
-
-# Pauses the loop that records a node's role every second. The server keeps running.
-pause_maintenance() { kill -STOP "$(pgrep -x sh -P "$(pgrep -P "$(cat "$world/$1/pid")")")"; }
 
 use_shape '3 0 0'
 make_world
 : >"$world/acknowledged"
 for machine in "${machines[@]}"; do make_machine "$machine" "${machine##*-}" && start "$machine"; done
-for machine in "${machines[@]}"; do
-  eventually "the first start of $machine" has_recorded "$machine" "$old"
-  eventually "the first AOF of $machine" has_append_only_file "$machine"
-done
+await 'first start' "${machines[@]}"
+[ "$(master)" = "$old" ] || end "$old isn't the first master"
 go_on 'first start' 1000000
 
 # Disconnect one replica, so that the next writes reach only the other two nodes.
@@ -35,15 +28,11 @@ ask "$old" client kill type replica >/dev/null
 go_on 'replica disconnected' 2000000
 eventually "the synchronization of $new" is_synchronized
 
-pause_maintenance "$new"
-ask "$old" failover to "$new" 6379 >/dev/null
-eventually 'the failover' has_recorded "$old" "$new"
 end_machine "$old" TERM
 # With one more write than the old master, the new one is the best candidate even if it's being removed.
 [ "$(ask "$new" set key-1 1)" = OK ] || end "$new rejected a write"
 echo 1 >>"$world/acknowledged"
 end_machine "$new" KILL
-has_recorded "$new" "$old" || end "$new recorded its role before it crashed"
 ip link set "link${stale##*-}" up
 
 use_shape "$size 0 0"

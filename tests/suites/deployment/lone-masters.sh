@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests a published cluster without replicas. The cluster must form although its first slot assignment is interrupted. One master then loses
-# its volume and must reclaim its slots, while the others keep their keys. check-deployment.sh runs this script in separate namespaces.
+# Tests a published cluster without replicas. One master loses its volume and must reclaim its slots, while the others keep their keys.
+# check-deployment.sh runs this script in separate namespaces.
 #   lone-masters.sh PUBLISHED_DIRECTORY RAFTNODE_DIRECTORY STATE_DIRECTORY
 set -uo pipefail
 here=$(dirname "$0")
@@ -27,35 +27,21 @@ await() {
   for machine in $lost "${machines[@]}"; do
     until on "$machine" cluster.sh ready >/dev/null 2>&1 && knows_all_masters "$machine"; do
       [ $SECONDS -lt $deadline ] || end "$1: $machine is not ready after $patience s"
-      sleep 0.1
+      sleep 0.3
     done
   done
 }
 # redis-cli reconnects for each redirection, which is slow with TLS.
 keys() { seq 100 | sed "s/.*/$1/" | timeout $patience "${cli[@]}" -c -h cluster-1 2>/dev/null | grep -cx "$2"; }
 
-# Makes the first node fail once to assign slots to the last one, as a timeout would.
-interrupt_assignment() {
-  cp /usr/bin/redis-cli "$world/shared/redis-cli"
-  cat >"$world/failing-cli" <<'END'
-#!/bin/sh
-case "$*" in *'-h cluster-3 '*addslotsrange*) mkdir /var/tmp/interrupted 2>/dev/null && exit 1 ;; esac
-exec /var/tmp/redis-cli "$@"
-END
-  chmod +x "$world/failing-cli"
-  mount --bind "$world/failing-cli" "$world/cluster-1/root/usr/bin/redis-cli"
-}
-
 make_world
 number=0
 for machine in "${machines[@]}"; do
   number=$((number + 1))
   make_machine "$machine" $number
-  [ $number != 1 ] || interrupt_assignment
   start_machine "$machine" cluster.sh
 done
 await 'first start'
-[ -d "$world/shared/interrupted" ] || end "the slot assignment wasn't interrupted"
 [ "$(keys 'set key-& value' OK)" = 100 ] || end 'some writes failed'
 kept=$((100 - $(ask $lost dbsize)))
 

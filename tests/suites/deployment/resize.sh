@@ -54,18 +54,13 @@ promote_last() {
   local last=${servers[-1]}
   case $topology in
     raft) ask "$(master)" raft.transfer_leader "$(ask "$last" raft.info | sed -n 's/^raft_node_id:\([0-9]*\).*/\1/p')" ;;
-    master-replica) ask "$(master)" failover to "$last" 6379 ;;
-    sentinel)
+    *)
       ask "$last" config set replica-priority 1
-      eventually 'the new priority' knows_priority
       restart "$(master)"
       ;;
   esac >/dev/null
   eventually "the promotion of $last" is_master "$last"
-  # Wait until the new master has saved its role, so that it resumes with every write. interrupted-failover.sh tests an earlier crash.
-  [ "$topology" != master-replica ] || eventually "the record of $last's role" grep -qx "$last" "$world/$last/data/master"
 }
-knows_priority() { ask sentinel-sentinel-1 -p 26379 sentinel replicas mymaster | grep -A 1 -x slave-priority | grep -qx 1; }
 is_master() { [ "$(master)" = "$1" ]; }
 
 check_master_replica() { expect "$1" $((${#servers[@]} - 1)) "$(ask "$(master)" info replication | grep -c state=online)"; }
@@ -104,7 +99,6 @@ moving_master() {
   done
   return 1
 }
-is_moving_slots() { [ -e "$world/cluster-1/data/resharding" ] && grep -qs '####' "$world/cluster-1/root/tmp/redis-cli.log"; }
 
 resize_shards() {
   local machine
@@ -115,7 +109,7 @@ resize_shards() {
   has_function=yes
 
   begin_resize '8 0 1'
-  eventually 'the start of the slot move' is_moving_slots
+  eventually 'the start of the slot move' moving_master
   crash cluster-1
   finish_resize 'grown, first node killed'
 
@@ -123,7 +117,6 @@ resize_shards() {
   eventually 'the rejection of two nodes' reports 'at least 3 nodes'
 
   begin_resize '6 0 1'
-  eventually 'the start of the slot move' is_moving_slots
   # A master that is stopped gracefully must finish its current slot before it fails over.
   eventually 'an open slot' moving_master
   machine=$(cat "$world/output")

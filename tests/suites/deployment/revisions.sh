@@ -8,7 +8,7 @@ published=$1 server=$2 world=$3 topology=$4
 . "$here/world.sh"
 . "$here/checks.sh"
 
-# The time for all nodes to take their turns, in seconds. An idle node looks for a successor every 10 seconds.
+# The time for all nodes to take their turns, in seconds.
 deployment_timeout=240
 restart_delay=3
 
@@ -34,16 +34,8 @@ start_container() {
 retire() { kill -KILL "$(cat "$world/$1/pid")" 2>/dev/null; }
 
 # The scripts of the revisions. Each function reads the published script.
-good() { cat; }
-crashing() { sed 's|^dir /data$|&\nport invalid|'; }
-with_handover_of_version_0_6() {
-  sed '$d'
-  cat <<'END'
-should_give_way() { [ "$(tail -n 1 /data/revisions)" != "$revision" ]; }
-lock_data_directory() { echo "$revision" >>/data/revisions && exec 9>/data/in-use && flock 9; }
-run "$@"
-END
-}
+good() { sed 's/"ConnectsByName": false/"ConnectsByName": true/'; }
+crashing() { good | sed 's|^\(#settings *\)"dir /data",$|&\n\1"port invalid",|'; }
 
 # deploy REVISION SCRIPT_FUNCTION: starts a revision of every node. The script is a secret, so it also changes for the existing revisions.
 deploy() {
@@ -113,7 +105,6 @@ all_serve() {
 }
 count_serving() { printf '%s\n' "${serving[@]}" | grep -c "\.$1$"; }
 is_served() { [ "$(count_serving "$1")" -gt 0 ]; }
-is_one_stopped() { [ -n "$(stopped_among "${servers[@]}")" ]; }
 has_passed() { [ $SECONDS -ge "$1" ]; }
 all_resumed() {
   local node
@@ -145,21 +136,8 @@ original=$published published=$world/secret
 mkdir "$published"
 : >"$world/acknowledged"
 
-if [ "$topology" = raft ]; then
-  deploy legacy with_handover_of_version_0_6
-  run_until 'first revision' all_serve legacy
-
-  # The revision that gives way has no copy of its script, so it can't resume.
-  deploy_while_writing 'bad revision after 0.6' bad-upgrade crashing is_one_stopped
-  run_one_more_round 'bad revision after 0.6'
-  verify 'bad revision after 0.6'
-
-  deploy_while_writing 'good revision after 0.6' first good all_serve first
-  verify 'good revision after 0.6'
-else
-  deploy first good
-  run_until 'first revision' all_serve first
-fi
+deploy first good
+run_until 'first revision' all_serve first
 
 deploy_while_writing 'bad revision' bad crashing all_resumed first
 run_one_more_round 'bad revision'

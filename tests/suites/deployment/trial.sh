@@ -29,10 +29,11 @@ check_writes 'first start'
 killed=$(master)
 end_machine "$killed" KILL
 if [ "$topology" = master-replica ]; then
-  # No replica takes over here, but the replicas must keep serving reads.
+  # The replicas must keep serving reads.
+  has_noticed() { ! ask "$1" role | xargs | grep -E "^slave ($killed|$(address_of "$killed")) 6379 connected"; }
   for machine in "${servers[@]}"; do
     [ "$machine" != "$killed" ] || continue
-    while [ "$(ask "$machine" role | sed -n 4p)" = connected ]; do sleep 0.1; done
+    eventually "the disconnection of $machine" has_noticed "$machine"
     await 'master down' "$machine"
   done
 fi
@@ -82,29 +83,33 @@ check_notification() {
   check_writes "$1 announced"
 }
 hand_over() { end_machine "$leaving" TERM; }
-crash_and_promote() {
-  local successor
-  successor=$(printf '%s\n' "${servers[@]}" | grep -vx "$leaving" | tail -n 1)
-  end_machine "$leaving" KILL
-  on "$successor" "${script_of[$successor]}" promote >"$world/output" 2>&1 || end "the promotion failed: $(<"$world/output")"
-}
+crash() { end_machine "$leaving" KILL; }
 if [ "$topology" = sentinel ]; then
   check_notification handover hand_over
-  check_notification promotion crash_and_promote
+  check_notification failover crash
 fi
+
+# A sentinel names the master by its IP address, or by its host name with TLS.
+names_master() {
+  local current
+  current=$(master) && [ -n "$current" ] &&
+    ask "$1" -p 26379 sentinel get-master-addr-by-name mymaster | grep -xF -e "$current" -e "$(address_of "$current")"
+}
+await_sentinels() {
+  local machine
+  for machine in "${machines[@]:${#servers[@]}}"; do eventually "$1: the update of $machine" names_master "$machine"; done
+}
 
 # On Kubernetes, the sentinels and the servers are updated at the same time, so a sentinel can be stopped during its own failover.
 if [ "$topology" = sentinel ]; then
-  leader=$topology-sentinel-1 demoted=$(master)
+  leader=$topology-sentinel-1
   starts_failover() { ask "$leader" -p 26379 sentinel failover mymaster | grep -x OK; }
-  knows_new_master() { ask "$topology-sentinel-2" -p 26379 sentinel get-master-addr-by-name mymaster | head -n 1 | grep -vx "$demoted"; }
-  is_demoted() { [ "$(ask "$demoted" role | head -n 1)" = slave ]; }
   eventually 'the start of a failover' starts_failover
   end_machine "$leader" TERM
-  eventually 'the completion of the failover' knows_new_master
   start "$leader"
-  eventually "the demotion of $demoted" is_demoted
   await 'sentinel stopped in failover' "${machines[@]}"
+  await_sentinels 'sentinel stopped in failover'
+  go_on 'sentinel stopped in failover' 2400000
   check_writes 'sentinel stopped in failover'
 fi
 
@@ -125,16 +130,17 @@ check_writes 'all addresses changed'
 # A sentinel that starts before its servers' host names resolve can save a configuration that it can't load. That only shows up on the next
 # start, so run this scenario twice.
 if [ ${#machines[@]} -gt ${#servers[@]} ]; then
+  responds() { ask "$@" ping | grep -x PONG; }
   for round in first second; do
     for machine in "${machines[@]}"; do end_machine "$machine" TERM; done
     for machine in "${machines[@]:${#servers[@]}}"; do start "$machine"; done
-    for machine in "${machines[@]:${#servers[@]}}"; do await_given_up "$machine"; done
+    for machine in "${machines[@]:${#servers[@]}}"; do eventually "the start of $machine" responds "$machine" -p 26379; done
     for machine in "${servers[@]}"; do start "$machine"; done
     await "servers late, $round" "${machines[@]}"
     check_writes "servers late, $round time"
   done
 
-  # A replica starts at the master's old address before the master's name resolves, so the sentinels connect to the wrong server.
+  # A replica starts at the master's old address before the master's name resolves, so the sentinels can connect to the wrong server.
   owner=$(master)
   usurper=$(printf '%s\n' "${servers[@]}" | grep -vxm 1 "$owner")
   for machine in $(printf '%s\n' "${servers[@]}" | grep -vx "$owner") "$owner"; do end_machine "$machine" TERM; done
@@ -143,10 +149,11 @@ if [ ${#machines[@]} -gt ${#servers[@]} ]; then
   is_connected_to() {
     ask "$2" info server | grep "^run_id:$(ask "$1" -p 26379 sentinel masters | grep -xE '[0-9a-f]{40}' || echo none)"
   }
-  for machine in "${machines[@]:${#servers[@]}}"; do eventually "the mistake of $machine" is_connected_to "$machine" "$usurper"; done
+  eventually "the start of $usurper" responds "$usurper"
   for machine in "${servers[@]}"; do [ "$machine" = "$usurper" ] || start "$machine"; done
-  for machine in "${machines[@]:${#servers[@]}}"; do eventually "the reconnection of $machine" is_connected_to "$machine" "$owner"; done
   await 'master address reused' "${machines[@]}"
+  await_sentinels 'master address reused'
+  for machine in "${machines[@]:${#servers[@]}}"; do eventually "the reconnection of $machine" is_connected_to "$machine" "$(master)"; done
   check_writes 'master address reused'
 fi
 

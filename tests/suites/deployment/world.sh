@@ -25,7 +25,10 @@ make_world() {
   mkdir -p /run/netns "$world"
   # Keep the volumes in memory, because a cluster node flushes its configuration to disk for every slot that moves.
   mount -t tmpfs tmpfs "$world"
-  mkdir "$world/shared"
+  mkdir "$world/shared" "$world/runtime"
+  # This stands in for the service that copies the .NET runtime to a volume, which the containers suite tests.
+  printf '#!/bin/sh\nexec /usr/share/dotnet/dotnet "$@"\n' >"$world/runtime/run"
+  chmod +x "$world/runtime/run"
   echo 'hosts: files' >"$world/nsswitch.conf"
   : >"$world/hosts"
   mount --bind "$world/nsswitch.conf" /etc/nsswitch.conf
@@ -43,12 +46,13 @@ make_machine() {
   ip link add "link$2" type veth peer name eth0 netns "$1"
   ip link set "link$2" master bridge up
   ip netns exec "$1" ip link set lo up
-  mkdir -p "$root"/{usr,etc,proc,dev,tmp,var/tmp,topology,app,data} "$world/$1/data"
+  mkdir -p "$root"/{usr,etc,proc,dev,tmp,var/tmp,topology,node-runtime,app,data} "$world/$1/data"
   for directory in bin lib lib64 sbin; do ln -s "usr/$directory" "$root/$directory"; done
   mount --bind /usr "$root/usr"
   mount --rbind /etc "$root/etc"
   mount --rbind /dev "$root/dev"
   mount --bind "$published" "$root/topology"
+  mount --bind "$world/runtime" "$root/node-runtime"
   mount --bind "$server" "$root/app"
   mount --bind "$world/$1/data" "$root/data"
   mount --bind "$world/shared" "$root/var/tmp"
@@ -100,9 +104,9 @@ lose_volume() { find "$world/$1/data" -mindepth 1 -delete; }
 
 # on NAME SCRIPT ARGUMENT...: runs a script inside a machine, the way a container health check does.
 on() {
-  local root=$world/$1/root
-  ip netns exec "$1" chroot "$root" env -i PATH=/usr/bin:/bin "NODE=$1" "REDIS_PASSWORD=$REDIS_PASSWORD" "PEER_SECRET=$PEER_SECRET" \
-    /bin/sh "/topology/$2" "${@:3}"
+  local first variables
+  first=$(pgrep -P "$(cat "$world/$1/pid")") && mapfile -d '' variables <"/proc/$first/environ" || { echo "$1 isn't running" && return 1; }
+  nsenter --target "$first" --net --mount --pid --root env -i "${variables[@]}" /bin/sh "/topology/$2" "${@:3}"
 }
 
 # swap_addresses NAME OTHER: exchanges the IP addresses of two stopped machines.

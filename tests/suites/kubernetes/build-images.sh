@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Builds the test images without a container engine or a registry, and imports them into the running test cluster.
-#   build-images.sh [IMAGE...]   the images are redis, agent, exporter, raftnode and api; the default is all of them
+#   build-images.sh [IMAGE...]   the images are redis, runtime, curl, exporter, raftnode and api; the default is all of them
 # The raftnode and api images contain the existing Release builds from SOURCE (default: this repository) and are tagged APP_TAG (default:
-# local). The other images are stand-ins for the official ones, with the same programs and default users.
+# local). The other images are stand-ins for the official ones, with the same programs and default users. Only the upgrade scenario
+# needs curl, for the pods of version 0.7.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../../../scripts/prerequisites.sh"
@@ -34,7 +35,7 @@ create_redis() {
   cp -a "$work"/redis/lib/lib{ssl,crypto}.so* "$1/usr/local/lib"
 }
 
-create_agent() {
+create_curl() {
   install curl curl
   mkdir -p "$1"/{bin,usr/bin,etc} && mkdir -m 1777 "$1/tmp"
   cp "$(debian_package busybox-static)/bin/busybox" "$1/bin"
@@ -52,8 +53,10 @@ create_dotnet() {
   local root
   root=$(dirname "$(readlink -f "$(command -v dotnet)")")
   mkdir -p "$1/usr/share/dotnet"
-  cp -a "$root"/{host,shared} "$1/usr/share/dotnet"
+  cp -a "$root"/{dotnet,host,shared} "$1/usr/share/dotnet"
 }
+
+dotnet_layer() { cached "dotnet-runtime-$(dotnet --version)" create_dotnet; }
 
 # load_app IMAGE PROJECT CONFIG
 load_app() {
@@ -63,20 +66,21 @@ load_app() {
   [ ! -e "$source/$2/container.conf" ] || cp "$source/$2/container.conf" "$work/$1/app"
   chmod -R a+rX "$work/$1"
   load_image "$1:$tag" "{\"User\":\"999:999\",\"Env\":[$path,\"DOTNET_ROOT=/usr/share/dotnet\",\"HTTP_PORTS=8080\"],$3}" \
-    "$(cached debian create_debian)" "$(cached "dotnet-$(dotnet --version)" create_dotnet)" "$work/$1"
+    "$(cached debian create_debian)" "$(dotnet_layer)" "$work/$1"
 }
 
-[ $# -gt 0 ] || set -- redis agent exporter raftnode api
+[ $# -gt 0 ] || set -- redis runtime curl exporter raftnode api
 for image in "$@"; do
   case $image in
     redis)
       load_image redis:local "{\"Env\":[$path],\"WorkingDir\":\"/data\",\"Cmd\":[\"redis-server\"]}" \
         "$(cached debian create_debian)" "$(cached redis create_redis)"
       ;;
-    agent) load_image agent:local "{\"User\":\"100:101\",\"Env\":[$path],\"Cmd\":[\"curl\"]}" "$(cached agent create_agent)" ;;
+    runtime) load_image runtime:local "{\"Env\":[$path]}" "$(cached debian create_debian)" "$(dotnet_layer)" ;;
+    curl) load_image curl:local "{\"User\":\"100:101\",\"Env\":[$path],\"Cmd\":[\"curl\"]}" "$(cached curl create_curl)" ;;
     exporter) load_image exporter:local '{"User":"59000:59000","Entrypoint":["/redis_exporter"]}' "$(cached exporter create_exporter)" ;;
     raftnode) load_app raftnode RaftNode '"WorkingDir":"/data","Entrypoint":["/app/RaftNode","/app/container.conf"]' ;;
     api) load_app api ApiService '"WorkingDir":"/app","Entrypoint":["/app/ApiService"]' ;;
-    *) fail "Unknown image '$image'. Use redis, agent, exporter, raftnode or api." ;;
+    *) fail "Unknown image '$image'. Use redis, runtime, curl, exporter, raftnode or api." ;;
   esac
 done

@@ -29,8 +29,8 @@ run_publisher() {
 # Replaces the published image names with the images from build-images.sh.
 use_test_images() {
   # shellcheck disable=SC2046 # Each line is a file name.
-  sed -i -E -e 's#(image: )"?[^ ]*redis_exporter[^ ]*$#\1exporter:local#; t' -e 's#(image: )"?[^ ]*curl[^ ]*$#\1agent:local#; t' \
-    -e 's#(image: )"?([^ ]*/)?redis:[^ ]*$#\1redis:local#; t' \
+  sed -i -E -e 's#(image: )"?[^ ]*redis_exporter[^ ]*$#\1exporter:local#; t' -e 's#(image: )"?[^ ]*curl[^ ]*$#\1curl:local#; t' \
+    -e 's#(image: )"?([^ ]*/)?redis:[^ ]*$#\1redis:local#; t' -e 's#(image: )"?[^ ]*dotnet/runtime:[^ ]*$#\1runtime:local#; t' \
     -e "s#(image: )\"?(raftnode|api)(:[^ ]*)?\"?\$#\\1\\2:${APP_TAG:-local}#" $(find "$files" -name '*.yaml')
 }
 
