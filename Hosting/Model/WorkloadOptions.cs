@@ -2,8 +2,8 @@ namespace Aspire.Hosting.ApplicationModel;
 
 /// <summary>Configures the resources, scheduling and security of a published topology, project or container.</summary>
 /// <remarks>
-/// All options apply to Kubernetes. The CPU limit and the memory options also apply to Docker Compose. Quantities use the Kubernetes
-/// notation, such as <c>500m</c> for half a CPU core and <c>2Gi</c> for 2 GiB.
+/// All options apply to Kubernetes. The CPU limit and the memory options also apply to Docker Compose, and <see cref="RuntimeImage"/> to
+/// every target. Quantities use the Kubernetes notation, such as <c>500m</c> for half a CPU core and <c>2Gi</c> for 2 GiB.
 /// </remarks>
 [AspireExport(ExposeProperties = true)]
 public sealed class WorkloadOptions
@@ -58,7 +58,16 @@ public sealed class WorkloadOptions
     /// </summary>
     public int? GracePeriodSeconds { get; set; }
 
-    /// <summary>Gets or sets the image, including its tag, of the agent container that runs next to each node of a topology.</summary>
+    /// <summary>
+    /// Gets or sets the image, including its tag, from which a topology's nodes get the .NET runtime for their agents. Set it to use a
+    /// mirror of the default image, <c>mcr.microsoft.com/dotnet/runtime:10.0</c>. This option applies to every target.
+    /// </summary>
+    public string? RuntimeImage { get; set; }
+
+    /// <summary>
+    /// Gets or sets the image, including its tag, of the container that connects each node of a topology to the Kubernetes API. Defaults
+    /// to the node's own image.
+    /// </summary>
     public string? AgentImage { get; set; }
 
     /// <summary>Gets or sets the redis_exporter image, including its tag, for a topology that is published with monitoring.</summary>

@@ -1,16 +1,27 @@
+using NodeAgent.Core.Settings;
+using RedisTopologies.Hosting.Model.Configuration;
+
 namespace RedisTopologies.Hosting.Publishing;
 
-/// <summary>Implemented by a topology resource that has its own deployment script or an equivalent managed service.</summary>
+/// <summary>Implemented by a topology resource whose published nodes cooperate, or that has an equivalent managed service.</summary>
 internal interface ICustomPublishing
 {
     /// <summary>Gets the Azure Managed Redis configuration that is equivalent to this topology, or null if there is none.</summary>
     ManagedRedis? ManagedRedis => null;
 
+    /// <summary>Gets the number of masters among which a new topology divides its keys, or null if one primary holds all keys.</summary>
+    int? Shards => null;
+
+    /// <summary>Gets the time for which a published primary can be silent before it's replaced, or null for the default.</summary>
+    TimeSpan? DetectionTime => null;
+
     /// <summary>Returns the topology's implementation, or the defaults if it has none.</summary>
     static ICustomPublishing For(RedisTopologyResource topology) => topology as ICustomPublishing ?? new Defaults();
 
-    /// <summary>Returns the shell functions that a published node uses to form, repair and leave the topology.</summary>
-    NodeScript GetScript(IRedisNodeResource node) => NodeScript.Standalone;
+    NodeKind GetKind(IRedisNodeResource node) => NodeKind.Standalone;
+
+    /// <summary>Returns all ACL rules of a user on a node.</summary>
+    string GetRules(IRedisNodeResource node, TopologyUser user) => $"{user.Rules} {NodeUser.ClientRules}";
 
     private sealed class Defaults : ICustomPublishing;
 }

@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Azure;
 using RedisTopologies.Hosting.Publishing.Environments;
 using RedisTopologies.Hosting.Publishing.Omissions;
@@ -27,6 +28,10 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
 
     /// <summary>Gets the certificate parameters for the nodes, or null if TLS isn't enabled.</summary>
     public PublishedCertificates? Certificates => topology.Settings.Tls == true ? field ??= new(builder, topology.Name) : null;
+
+    /// <summary>Gets the generated secret with which the nodes authenticate to each other. Apps never get it.</summary>
+    public ParameterResource NodeSecret => topology.PeerSecret ?? (field ??=
+        ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-node-secret", special: false));
 
     public TopologyOmissions Omissions { get; } = new(topology);
 
@@ -82,7 +87,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
 
     public SeedAddress? PrimaryServiceAddress =>
         !_isForAzure && !PublishingSteps.UsesEnvironments(builder)
-        && TopologyDeployment.Create(topology, NodeListSource.ShapeFile) is { PrimaryService: { } service } deployment
+        && TopologyDeployment.Create(topology, canResize: true) is { PrimaryService: { } service } deployment
             ? property => FormatAddress(service, deployment.Groups[0].Ports.Port, property)
             : null;
 
@@ -149,7 +154,7 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
     /// them.
     /// </summary>
     /// <exception cref="DistributedApplicationException">
-    /// The environment can't run the nodes, or a connection string is configured but not declared.
+    /// The nodes can't run in the environment or with their settings, or a connection string is configured but not declared.
     /// </exception>
     public void Complete(PublicationLog log)
     {
@@ -160,12 +165,17 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
             ExistingServers.RejectUndeclared(builder, topology);
         }
 
+        if (HasOwnServers)
+        {
+            SettingConflicts.Reject(topology, TopologyDeployment.Create(topology).Groups[0].Settings);
+        }
+
         UpdateParameter();
         if (PublishingSteps.UsesEnvironments(builder))
         {
             if (HasOwnServers)
             {
-                _nodes = EnvironmentNodes.Add(builder, topology, ComputeEnvironments.Choose(builder, topology, log));
+                _nodes = EnvironmentNodes.Add(builder, topology, ComputeEnvironments.Choose(builder, topology, log), log);
             }
 
             EnvironmentNodes.RedirectWaits(builder, topology, [.. _nodes.Values]);

@@ -33,7 +33,7 @@ internal sealed record PublishedApplication(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
         var topologies = model.Resources.OfType<RedisTopologyResource>().Where(one => one.Publication!.HasOwnServers)
-            .Select(topology => TopologyDeployment.Create(topology, NodeListSource.ShapeFile));
+            .Select(topology => TopologyDeployment.Create(topology, canResize: true));
         var mounts = model.Resources.Where(ServiceReader.IsService)
             .SelectMany(program => program.Annotations.OfType<ContainerMountAnnotation>());
         var application = new PublishedApplication(

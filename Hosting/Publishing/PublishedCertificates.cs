@@ -8,7 +8,7 @@ namespace RedisTopologies.Hosting.Publishing;
 /// </summary>
 internal sealed class PublishedCertificates(IDistributedApplicationBuilder builder, string topology)
 {
-    /// <summary>The directory where tls.sh writes the PEM files inside the container.</summary>
+    /// <summary>The directory where the agent writes the PEM files inside the container.</summary>
     public const string Directory = "/tmp/tls";
 
     private const string CaVariable = "TLS_AUTHORITY";

@@ -49,6 +49,9 @@ internal sealed record NodeConfiguration
     /// </summary>
     public string? TlsDirectory { get; init; }
 
+    /// <summary>Gets a value indicating whether replicas connect to their master's TLS port, if TLS is enabled.</summary>
+    public bool ReplicatesWithTls { get; init; } = true;
+
     /// <summary>Gets the shared secret that nodes use to authenticate to each other, or null if there is none.</summary>
     public string? PeerSecret { get; init; }
 
@@ -85,8 +88,7 @@ internal sealed record NodeConfiguration
     /// </param>
     public string BuildServerConfig(Action<ConfigFileBuilder> addLines)
     {
-        var text = Begin(Name is null ? "Written by the AppHost at every start of the node." : "Written at every start of the node.")
-            .AddText("requirepass", Password);
+        var text = Begin("Written by the AppHost at every start of the node.").AddText("requirepass", Password);
         foreach (var user in Users)
         {
             user.AddTo(text, $"{user.Rules} {ClientRules}");
@@ -165,5 +167,5 @@ internal sealed record NodeConfiguration
     }
 
     private ConfigFileBuilder AddPorts(ConfigFileBuilder text) =>
-        TlsDirectory is null ? text.Add("port", DirectAddress.Port) : TlsFiles.AddTo(text, DirectAddress, TlsDirectory);
+        TlsDirectory is null ? text.Add("port", DirectAddress.Port) : TlsFiles.AddTo(text, DirectAddress, TlsDirectory, ReplicatesWithTls);
 }

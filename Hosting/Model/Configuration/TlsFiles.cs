@@ -11,7 +11,7 @@ internal static class TlsFiles
 
     public const string CaBundle = "authority.pem";
 
-    public static ConfigFileBuilder AddTo(ConfigFileBuilder text, NodeAddress address, string directory) => text
+    public static ConfigFileBuilder AddTo(ConfigFileBuilder text, NodeAddress address, string directory, bool replicatesWithTls) => text
         .Add("port", address.PlaintextPort)
         .Add("tls-port", address.Port)
         .AddText("tls-cert-file", $"{directory}/{Server}")
@@ -21,6 +21,6 @@ internal static class TlsFiles
         .AddText("tls-ca-cert-file", $"{directory}/{CaBundle}")
         // Clients authenticate with passwords rather than certificates.
         .Add("tls-auth-clients", "no")
-        .Add("tls-replication", "yes")
+        .Add("tls-replication", replicatesWithTls ? "yes" : "no")
         .Add("tls-cluster", "yes");
 }

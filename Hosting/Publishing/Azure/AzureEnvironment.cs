@@ -52,5 +52,5 @@ internal static class AzureEnvironment
     /// environment.
     /// </summary>
     private static Task WriteAsync(ManifestPublishingContext context) =>
-        BicepEntry.WriteAsync(context, File, BicepText.Read(File), [new("userPrincipalId", string.Empty)], DashboardUrl);
+        BicepEntry.WriteAsync(context, File, EmbeddedFile.Read(File), [new("userPrincipalId", string.Empty)], DashboardUrl);
 }

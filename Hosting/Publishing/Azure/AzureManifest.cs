@@ -2,8 +2,10 @@ using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Omissions;
+using RedisTopologies.Hosting.Publishing.Workloads;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -134,7 +136,7 @@ internal static class AzureManifest
         var connectionString = hasVault
             ? topology.ConnectionStringExpression.ValueExpression
             : $"{new ManagedRedisValue(topology, ManagedRedisValue.HostName).ValueExpression}:{ManagedRedis.Port},ssl=true";
-        return BicepEntry.WriteAsync(context, ManagedFile, BicepText.Read(ManagedFile), parameters, connectionString);
+        return BicepEntry.WriteAsync(context, ManagedFile, EmbeddedFile.Read(ManagedFile), parameters, connectionString);
     }
 
     /// <summary>Adds the manifest entry that selects the size and region of an Azure Managed Redis instance.</summary>
@@ -151,7 +153,7 @@ internal static class AzureManifest
             new("unsetLength", $"{Placeholder.Length}"),
         ];
         var size = new ManifestEntry(
-            $"{topology.Name}-redis-size", entry => BicepEntry.WriteAsync(entry, SizeFile, BicepText.Read(SizeFile), parameters));
+            $"{topology.Name}-redis-size", entry => BicepEntry.WriteAsync(entry, SizeFile, EmbeddedFile.Read(SizeFile), parameters));
         context.TryAddDependentResources(size);
         return size;
     }
@@ -164,10 +166,15 @@ internal static class AzureManifest
     /// </remarks>
     private static async Task WriteNodesAsync(RedisTopologyResource topology, ManifestPublishingContext context)
     {
-        var isBuilt = RaftNodeImage.IsBuiltFor(topology, context.ExecutionContext.Services);
+        var services = context.ExecutionContext.Services;
+        var isBuilt = RaftNodeImage.IsBuiltFor(topology, services);
         var deployment = TopologyDeployment.Create(topology);
+        var options = WorkloadReader.Read(topology, services.GetRequiredService<IConfiguration>());
+        var log = new PublicationLog(
+            services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category), PublishingTargets.ContainerApps);
+        var runtimeImage = NodeRuntime.GetImage(options.RuntimeImage, topology, log);
         var parameters = new BicepParameters();
-        var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, parameters));
+        var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, runtimeImage, parameters));
         var connectionString = topology.ConnectionStringExpression.ValueExpression;
         if (isBuilt)
         {

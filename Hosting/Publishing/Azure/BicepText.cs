@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Reflection;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -30,13 +29,4 @@ internal static class BicepText
     public static string ToIdentifier(string text) =>
         string.Concat(text.Trim('{', '}')
             .Select(character => char.IsAsciiLetterOrDigit(character) ? char.ToLower(character, CultureInfo.InvariantCulture) : '_'));
-
-    /// <summary>Reads a Bicep file that is embedded in this assembly.</summary>
-    public static string Read(string file)
-    {
-        using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(file)
-            ?? throw new InvalidOperationException($"The embedded resource {file} was not found.");
-        using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
-    }
 }

@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;
 
@@ -9,6 +10,11 @@ namespace RedisTopologies.Hosting.Publishing.Azure;
 /// </remarks>
 internal static class NodeApps
 {
+    /// <summary>
+    /// The number of secrets that hold the agent. It's constant, because Azure doesn't delete a secret that a running revision uses.
+    /// </summary>
+    public const int AgentParts = 10;
+
     /// <summary>Returns the name of the container app secret for an environment variable. Secret names must be lowercase.</summary>
     public static string GetSecretName(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 
@@ -31,7 +37,8 @@ internal static class NodeApps
     }
 
     /// <summary>Generates the container apps for a group of nodes. Every Bicep identifier is prefixed with the group's name.</summary>
-    private static string Write(TopologyDeployment topology, NodeGroup group, bool isBuilt, BicepParameters parameters, BicepValues values)
+    private static string Write(
+        TopologyDeployment topology, NodeGroup group, bool isBuilt, string runtimeImage, BicepParameters parameters, BicepValues values)
     {
         var name = BicepText.ToIdentifier(group.Name);
         var secrets = topology.Secrets.Select(secret => (Variable: secret.Key, Value: values.WriteStored(secret.Value.Name))).ToArray();
@@ -45,9 +52,12 @@ internal static class NodeApps
         var telemetryLine = topology.Topology.Settings.RaftNode == true
             ? "            { name: 'OTEL_SERVICE_NAME', value: node }\n"
             : string.Empty;
-        var busLine = ports.BusPort is { } bus
-            ? $"        additionalPortMappings: [{{ external: false, targetPort: {bus}, exposedPort: {bus} }}]\n"
-            : string.Empty;
+        var mappingLines = string.Concat(
+            group.PeerPorts.Select(port => $"          {{ external: false, targetPort: {port}, exposedPort: {port} }}\n"));
+        var partLines = string.Concat(Enumerable.Range(0, AgentParts).Select(index =>
+            $"            {{ secretRef: '{GetPartSecret(index)}', path: '{NodeLauncher.GetPartFile(group.ScriptFile, index)}' }}\n"));
+        var prepare = $"chown {group.User}:{group.User} {NodeConfiguration.ContainerDataDirectory} "
+            + $"&& exec /bin/sh {NodeGroup.ScriptDirectory}/{NodeRuntime.ScriptFile}";
         var variableLines = string.Concat(
             secrets.Select(secret => $"            {{ name: '{secret.Variable}', secretRef: '{GetSecretName(secret.Variable)}' }}\n"));
         var earlierApps = string.Concat(
@@ -55,7 +65,7 @@ internal static class NodeApps
         return $$"""
 
             var {{name}}_nodes = [{{string.Join(", ", group.Nodes.Select(BicepText.Quote))}}]
-            var {{name}}_script = {{BicepText.QuoteMultiline(group.Script)}}
+            var {{name}}_script = {{BicepText.QuoteMultiline(NodeLauncher.WriteHead(NodePlatform.ContainerApps.Apply(group.Settings)))}}
             var {{name}}_secrets = [
             {{secretLines}}  { name: 'script', value: {{name}}_script }
             ]
@@ -86,7 +96,7 @@ internal static class NodeApps
               ]
             }]
 
-            // Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
+            // Azure doesn't always wait for a revision to be ready before the next batch, so the agent also makes the nodes take turns.
             @batchSize(1)
             resource {{name}}_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in {{name}}_nodes: {
               name: node
@@ -95,13 +105,15 @@ internal static class NodeApps
                 environmentId: environment.id
                 configuration: {
                   activeRevisionsMode: 'Single'
-            {{registryLines}}      secrets: {{name}}_secrets
+            {{registryLines}}      secrets: concat({{name}}_secrets, agentFiles)
                   ingress: {
                     external: false
                     transport: 'tcp'
                     targetPort: {{ports.Port}}
                     exposedPort: {{ports.Port}}
-            {{busLine}}      }
+                    additionalPortMappings: [
+            {{mappingLines}}        ]
+                  }
                 }
                 template: {
                   terminationGracePeriodSeconds: 60
@@ -109,12 +121,12 @@ internal static class NodeApps
                   scale: { minReplicas: 1, maxReplicas: 1 }
                   initContainers: [
                     {
-                      // A new share is owned by root, so change its owner to the server's user.
-                      name: 'owner'
-                      image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
-                      command: ['/bin/chown', '{{group.User}}:{{group.User}}', '{{NodeConfiguration.ContainerDataDirectory}}']
+                      // A new share is owned by root, so change its owner to the server's user. Then copy the runtime for the agent.
+                      name: 'runtime'
+                      image: {{BicepText.Quote(runtimeImage)}}
+                      command: ['/bin/sh', '-c', '{{prepare}}']
                       resources: { cpu: json('0.25'), memory: '0.5Gi' }
-                      volumeMounts: [{ volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }]
+                      volumeMounts: nodeMounts
                     }
                   ]
                   containers: [
@@ -130,15 +142,20 @@ internal static class NodeApps
                       // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
                       // traffic from its peers, and so can't catch up, until then.
                       probes: [{ type: 'Readiness', tcpSocket: { port: {{ports.Port}} }, periodSeconds: 5, failureThreshold: 48 }]
-                      volumeMounts: [
-                        { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
-                        { volumeName: 'topology', mountPath: '{{NodeGroup.ScriptDirectory}}' }
-                      ]
+                      volumeMounts: nodeMounts
                     }
                   ]
                   volumes: [
                     { name: 'data', storageType: 'NfsAzureFile', storageName: node }
-                    { name: 'topology', storageType: 'Secret', secrets: [{ secretRef: 'script', path: '{{group.ScriptFile}}' }] }
+                    { name: 'runtime', storageType: 'EmptyDir' }
+                    {
+                      name: 'topology'
+                      storageType: 'Secret'
+                      secrets: [
+                        { secretRef: 'runtime-script', path: '{{NodeRuntime.ScriptFile}}' }
+                        { secretRef: 'script', path: '{{group.ScriptFile}}' }
+            {{partLines}}          ]
+                    }
                   ]
                 }
               }
@@ -153,13 +170,16 @@ internal static class NodeApps
     /// <summary>Generates the complete Bicep file for a topology.</summary>
     /// <param name="topology">The topology to deploy.</param>
     /// <param name="isBuilt">Whether azd builds the image and pushes it to the environment's registry.</param>
+    /// <param name="runtimeImage">The image that provides the .NET runtime.</param>
     /// <param name="parameters">The collection that receives the file's parameters.</param>
-    public static string Write(TopologyDeployment topology, bool isBuilt, BicepParameters parameters)
+    public static string Write(TopologyDeployment topology, bool isBuilt, string runtimeImage, BicepParameters parameters)
     {
         var environment = parameters.Declare(AzureEnvironment.EnvironmentName);
         var storage = parameters.Declare(AzureEnvironment.StorageName);
         var values = new BicepValues(parameters, topology.Secrets.Values);
-        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, parameters, values)));
+        var groups = string.Concat(topology.Groups.Select(group => Write(topology, group, isBuilt, runtimeImage, parameters, values)));
+        var partLines = string.Concat(NodeLauncher.WriteAgent(AgentParts)
+            .Select((part, index) => $"  {{ name: '{GetPartSecret(index)}', value: {BicepText.Quote(part)} }}\n"));
         return $$"""
             // Deploys each node of {{topology.Topology.Name}} as a container app with its own file share.
             {{parameters}}{{values.Declarations}}
@@ -175,7 +195,20 @@ internal static class NodeApps
               parent: storage
               name: 'default'
             }
+
+            var nodeMounts = [
+              { volumeName: 'data', mountPath: '{{NodeConfiguration.ContainerDataDirectory}}' }
+              { volumeName: 'topology', mountPath: '{{NodeGroup.ScriptDirectory}}' }
+              { volumeName: 'runtime', mountPath: '{{NodeRuntime.Directory}}' }
+            ]
             {{groups}}
+            // These secrets are too long for the digest. Each node's script contains a hash of the agent instead.
+            var agentFiles = [
+              { name: 'runtime-script', value: {{BicepText.QuoteMultiline(NodeRuntime.Script)}} }
+            {{partLines}}]
+
             """;
     }
+
+    private static string GetPartSecret(int index) => $"script-{index + 1}";
 }

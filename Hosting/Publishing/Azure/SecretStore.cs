@@ -134,7 +134,7 @@ internal sealed class SecretStore
             parameters.Add(new("firstNodes", string.Join(',', _topologies.Select(topology => topology.Groups[0].Nodes[0]))));
         }
 
-        return BicepEntry.WriteAsync(context, BackupFile, BicepText.Read(BackupFile), parameters);
+        return BicepEntry.WriteAsync(context, BackupFile, EmbeddedFile.Read(BackupFile), parameters);
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ internal static class SecretStoreTemplate
             {{string.Concat(topologies.Select(WriteNode))}}
             var deployed = flatten([{{string.Join(", ", topologies.Select(topology => $"{GetIdentifier(topology)}_secrets"))}}])
 
-            {{BicepText.Read(File)}}
+            {{EmbeddedFile.Read(File)}}
             """;
         string[] outputs = ["storeName", "backupName", "earlierNodes"];
         return (

@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Variables;
 using RedisTopologies.Hosting.Publishing.Workloads;
 using static RedisTopologies.Hosting.Publishing.PublishedApplication;
@@ -20,19 +21,19 @@ internal static class ComposeWriter
     public const string RestartPolicy = "unless-stopped";
 
     /// <summary>The time that a server has to load its data before failed health checks mark it as unhealthy.</summary>
-    private const string StartPeriod = "600s";
+    public const string StartPeriod = "600s";
 
     /// <summary>
     /// The label that holds a hash of the node script. Compose doesn't track mounted files, so the label makes it recreate a node when the
     /// script changes.
     /// </summary>
-    private const string ScriptLabel = "redis-topologies.script";
+    public const string ScriptLabel = "redis-topologies.script";
 
     /// <summary>
-    /// The directory of the node scripts. Containers from version 0.3 mount scripts from the parent directory, and must keep using those
-    /// until they are recreated, because they have no shape volume.
+    /// The directory of the node scripts. Containers from version 0.7 and earlier mount scripts from other directories, and must keep using
+    /// those until they are recreated, because they have no runtime volume.
     /// </summary>
-    private const string ScriptFolder = "scripts";
+    public const string ScriptFolder = "nodes";
 
     private const string Header = "# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.\n";
 
@@ -52,21 +53,34 @@ internal static class ComposeWriter
         var ports = HostPorts.Assign(application.Services, log);
         var groups = application.Topologies.SelectMany(topology => topology.Groups.Select(group => (Topology: topology, Group: group)))
             .ToArray();
-        var services = groups.SelectMany(one => CreateNodeServices(application, one.Topology, one.Group))
+        var services = ComposeRuntime.Create(application, log)
+            .Concat(groups.SelectMany(one => CreateNodeServices(application, one.Topology, one.Group)))
             .Concat(application.Services.Select(
                 one => (one.HostName, (object?)new ComposeService(application, one, log).Write(ports[one.Name]))));
         var volumes = groups.SelectMany(one =>
             one.Group.Nodes).Concat(application.Services.SelectMany(service => service.PersistentVolumes))
             .Concat(application.Topologies.SelectMany(GetBackupVolumes))
             .Concat(application.Topologies.SelectMany(GetShapeVolumes))
+            .Concat(groups.Length == 0 ? [] : [ComposeRuntime.Name])
             .Distinct(StringComparer.Ordinal);
-        var files = groups.ToDictionary(one => $"{ScriptFolder}/{one.Group.ScriptFile}", one => one.Group.Script, StringComparer.Ordinal);
+        var files = groups.ToDictionary(
+            one => $"{ScriptFolder}/{one.Group.ScriptFile}", one => GetScript(one.Group), StringComparer.Ordinal);
+        if (groups.Length > 0)
+        {
+            files.Add($"{ScriptFolder}/{NodeRuntime.ScriptFile}", NodeRuntime.Script);
+        }
+
         files.Add(ComposeFile, Header + Yaml.Write(Yaml.Map(
             ("services", Yaml.Map(services, service => service)),
             ("volumes", Yaml.Map(volumes, volume => (volume, Yaml.Empty))))));
         files.Add(EnvFile, WriteEnvFile(application, log));
         return files;
     }
+
+    /// <summary>Returns the volume entry that mounts a published script.</summary>
+    public static string MountScript(string file) => $"./{ScriptFolder}/{file}:{NodeGroup.ScriptDirectory}/{file}:ro";
+
+    private static string GetScript(NodeGroup group) => NodeLauncher.Write(NodePlatform.Compose.Apply(group.Settings));
 
     /// <summary>
     /// Returns the Compose services for a group of nodes. The first service has the full definition, and the others extend it.
@@ -83,16 +97,19 @@ internal static class ComposeWriter
                 ("volumes", (string[])
                 [
                     $"{node}:/data",
-                    $"./{ScriptFolder}/{group.ScriptFile}:{NodeGroup.ScriptDirectory}/{group.ScriptFile}:ro",
+                    MountScript(group.ScriptFile),
+                    $"{ComposeRuntime.Name}:{NodeRuntime.Directory}:ro",
                     .. GetBackupVolumes(topology).Select(volume => $"{volume}:{PublishedBackup.Directory}"),
                     .. GetShapeVolumes(topology).Select(volume => $"{volume}:{PublishedShape.ComposeDirectory}"),
                 ]),
                 ("healthcheck", Yaml.Map(
-                    ("test", (string[])["CMD", .. group.Command(NodeScript.Ready)]),
+                    ("test", (string[])["CMD", .. group.Command(NodeLauncher.Ready)]),
                     ("interval", "10s"),
                     ("timeout", "5s"),
                     ("start_period", StartPeriod))),
-                ("labels", Yaml.Map((ScriptLabel, PublishedName.GetHash(group.Script)))),
+                ("labels", Yaml.Map(
+                    (ScriptLabel, PublishedName.GetHash(GetScript(group))), (NodeLauncher.ProtocolLabel, NodeLauncher.Protocol))),
+                ("depends_on", ComposeRuntime.GetDependencies(topology)),
                 ("stop_grace_period", StopGracePeriod),
                 ("restart", RestartPolicy),
                 .. ComposeResources.Create(WorkloadSizes.GetFor(group, topology, application.Workloads[topology.Topology.Name])),

@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Publishing.Deployment;
 
 /// <summary>
 /// Checks the owner of the project that Aspire's Docker Compose environment deploys nodes to. Aspire gives staging and production the same
-/// project name, so they would share containers and volumes.
+/// project name, so they would share containers and volumes. Also reads the deployed node secrets, so that they aren't generated again.
 /// </summary>
 internal static class AspireComposeSteps
 {
@@ -24,7 +24,7 @@ internal static class AspireComposeSteps
             Name = GetCheckStep(name),
             Description = "Checks that the Docker Compose project doesn't belong to another environment.",
             Action = step => ClaimAsync(new(builder, step), name),
-            RequiredBySteps = [WellKnownPipelineSteps.Deploy],
+            RequiredBySteps = [WellKnownPipelineSteps.Deploy, WellKnownPipelineSteps.ProcessParameters],
         }));
         if (builder.Resources.OfType<RedisTopologyResource>().Any())
         {
@@ -58,7 +58,25 @@ internal static class AspireComposeSteps
     {
         // Aspire doesn't expose the project name, so compute it in the same way.
         var suffix = context.Configuration["AppHost:PathSha256"] is { Length: >= HashLength } hash ? $"-{hash[..HashLength]}" : null;
-        var ownership = new ComposeOwnership(context, $"aspire-{environment}{suffix}".ToLowerInvariant());
-        await Deployer.ClaimAsync(context, [await ownership.ReadAspireProjectAsync().ConfigureAwait(false)]).ConfigureAwait(false);
+        var name = $"aspire-{environment}{suffix}".ToLowerInvariant();
+        var owner = await new ComposeOwnership(context, name).ReadAspireProjectAsync().ConfigureAwait(false);
+        await Deployer.ClaimAsync(context, [owner]).ConfigureAwait(false);
+        await LoadNodeSecretsAsync(context, new ComposeProject(context.Tools, compose: [], name, folder: string.Empty), environment)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Without Aspire's cache, as on a build agent, every deployment would get a new secret and restart all nodes.</summary>
+    private static async Task LoadNodeSecretsAsync(DeploymentContext context, ComposeProject project, string environment)
+    {
+        foreach (var topology in context.Model.Resources.OfType<RedisNodeContainerResource>()
+            .Where(node => node.GetComputeEnvironment()?.Name == environment).Select(node => node.Topology).Distinct())
+        {
+            var secret = topology.Publication!.NodeSecret.Name;
+            if (SecretParameter.FindValue(context.Configuration, secret) is null
+                && await project.ReadNodeSecretAsync(TopologyDeployment.Create(topology)).ConfigureAwait(false) is { } deployed)
+            {
+                context.Configuration[SecretParameter.GetKeys(secret)[0]] = deployed;
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
@@ -16,13 +17,18 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     /// <summary>The Go template that prints the names of a container's environment variables, without their values.</summary>
     private const string VariablesFormat = "{{range .Config.Env}}{{println (index (split . \"=\") 0)}}{{end}}";
 
+    /// <summary>The Go template that prints the variable that holds the node secret.</summary>
+    private const string SecretFormat = "{{range .Config.Env}}{{if eq (index (split . \"=\") 0) \"" + TopologyDeployment.PeerSecretVariable
+        + "\"}}{{println .}}{{end}}{{end}}";
+
     public string Name => name;
 
     private string Engine => tools.Engine.Command;
 
     /// <summary>Gets the Go template that prints the fields of a <see cref="ComposeContainer"/>.</summary>
     private string InspectFormat => "{{.Id}} {{index .Config.Labels \"com.docker.compose.service\"}} {{.State.Status}} "
-        + tools.Engine.HealthTemplate + " {{.State.ExitCode}} {{.RestartCount}}";
+        + tools.Engine.HealthTemplate
+        + " {{.State.ExitCode}} {{.RestartCount}} {{index .Config.Labels \"" + NodeLauncher.ProtocolLabel + "\"}}";
 
     public Task RunAsync(TimeSpan timeout, params string[] arguments) =>
         tools.RunAsync([.. compose, "--project-name", name, .. arguments], timeout, folder);
@@ -42,21 +48,39 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
 
         var lines = await tools.RunAsync([Engine, "inspect", "--format", InspectFormat, .. ids]).ConfigureAwait(false);
         return [.. lines.Select(line => line.Split(' ')).Select(fields => new ComposeContainer(
-            fields[0], fields[1], fields[2], fields[3], fields[4] != "0", int.Parse(fields[5], CultureInfo.InvariantCulture)))];
+            fields[0], fields[1], fields[2], fields[3], fields[4] != "0", int.Parse(fields[5], CultureInfo.InvariantCulture))
+        {
+            HasCurrentProtocol = fields is [_, _, _, _, _, _, NodeLauncher.Protocol],
+        })];
     }
 
     /// <summary>Returns the names of a container's environment variables.</summary>
     public Task<string[]> ListVariablesAsync(ComposeContainer container) =>
         tools.RunAsync([Engine, "inspect", "--format", VariablesFormat, container.Id]);
 
+    /// <summary>Returns the node secret of a topology's containers, or null if none of them has one.</summary>
+    public async Task<string?> ReadNodeSecretAsync(TopologyDeployment topology)
+    {
+        var containers = await ListAsync().ConfigureAwait(false);
+        string[] ids = [.. containers.Where(container => topology.Nodes.Contains(container.Service)).Select(container => container.Id)];
+        var lines = ids.Length == 0
+            ? []
+            : await tools.RunAsync([Engine, "inspect", "--format", SecretFormat, .. ids]).ConfigureAwait(false);
+        return lines is [var first, ..] ? first.Split('=', 2)[^1] : null;
+    }
+
     /// <summary>Runs a command in the container of a service.</summary>
     public Task<ProcessResult> ExecuteAsync(string service, IReadOnlyList<string> command) =>
         tools.TryAsync([.. compose, "--project-name", name, "exec", "-T", service, .. command], directory: folder);
 
+    /// <summary>Stops containers at the same time. Each one gets its own grace period.</summary>
+    public Task StopAsync(IReadOnlyList<ComposeContainer> containers, TimeSpan timeout) =>
+        tools.RunAsync([Engine, "stop", .. containers.Select(container => container.Id)], timeout);
+
     /// <summary>Stops and removes containers. Their named volumes are kept.</summary>
     public async Task RemoveAsync(IReadOnlyList<ComposeContainer> containers, TimeSpan timeout)
     {
-        await tools.RunAsync([Engine, "stop", .. containers.Select(container => container.Id)], timeout).ConfigureAwait(false);
+        await StopAsync(containers, timeout).ConfigureAwait(false);
         await tools.RunAsync([Engine, "rm", .. containers.Select(container => container.Id)]).ConfigureAwait(false);
     }
 
@@ -79,6 +103,11 @@ internal sealed record ComposeContainer(string Id, string Service, string Status
     /// seconds.
     /// </summary>
     private const int MaxRestarts = 8;
+
+    /// <summary>Gets a value indicating whether the container is a node that can cooperate with the published ones.</summary>
+    public bool HasCurrentProtocol { get; init; }
+
+    public bool IsActive => Status is "running" or "restarting" or "paused";
 
     public bool IsHealthy => this is { Status: "running", Health: "healthy" or "none" };
 

@@ -56,7 +56,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         ComposeWriter.Write(application with { Name = project.Name }, log);
 
     public override IEnumerable<string> GetObjects(PublishedApplication application) =>
-        application.Topologies.SelectMany(GetNodes).Concat(application.Services.Select(service => service.HostName));
+        application.Topologies.SelectMany(topology => topology.Nodes).Concat(application.Services.Select(service => service.HostName));
 
     /// <summary>Returns the project's record, which covers all of its services and volumes.</summary>
     public override async Task<IReadOnlyList<OwnerRecord>> ReadOwnersAsync(IEnumerable<string> objects) =>
@@ -65,8 +65,10 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     public override async Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application)
     {
         var containers = await project.ListAsync().ConfigureAwait(false);
-        return application.Topologies.Where(topology => containers.Any(container => GetNodes(topology).Contains(container.Service)));
+        return application.Topologies.Where(topology => containers.Any(container => topology.Nodes.Contains(container.Service)));
     }
+
+    public override Task<string?> ReadNodeSecretAsync(TopologyDeployment topology) => project.ReadNodeSecretAsync(topology);
 
     /// <summary>Checks the names of the variables. A parameter in an argument has no name, so the app is assumed to have it.</summary>
     public override async Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter)
@@ -84,12 +86,13 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     public override async Task DeployAsync(PublishedApplication application)
     {
         var containers = await project.ListAsync().ConfigureAwait(false);
-        var nodes = application.Topologies.SelectMany(GetNodes).ToArray();
+        var nodes = application.Topologies.SelectMany(topology => topology.Nodes).ToArray();
         var apps = application.Services.Select(service => service.HostName).ToArray();
         var healthy = containers.Where(container => container.IsHealthy).Select(container => container.Service).ToHashSet();
+        healthy.ExceptWith(await PrepareNodesAsync(application, containers).ConfigureAwait(false));
 
         // New nodes can't join until the first server announces the new size, so update that server together with them.
-        foreach (var topology in application.Topologies.Where(one => !GetNodes(one).All(healthy.Contains)))
+        foreach (var topology in application.Topologies.Where(one => !one.Nodes.All(healthy.Contains)))
         {
             var first = topology.Groups[0].Nodes[0];
             if (healthy.Contains(first) && await HasOldShapeAsync(topology).ConfigureAwait(false))
@@ -100,7 +103,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
         // Start all missing and unhealthy nodes together, because a topology can't form until all its nodes are up.
         await UpdateNodesAsync("Starting", [.. nodes.Where(node => !healthy.Contains(node))], nodes).ConfigureAwait(false);
-        foreach (var batch in application.Topologies.SelectMany(topology => GetNodes(topology).Where(healthy.Contains).Index())
+        foreach (var batch in application.Topologies.SelectMany(topology => topology.Nodes.Where(healthy.Contains).Index())
             .GroupBy(node => node.Index, node => node.Item))
         {
             await UpdateNodesAsync("Updating", [.. batch], nodes).ConfigureAwait(false);
@@ -122,7 +125,8 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             }).ConfigureAwait(false);
         }
 
-        var orphans = containers.Where(container => !nodes.Contains(container.Service) && !apps.Contains(container.Service))
+        string[] services = [.. nodes, .. apps, .. nodes.Length == 0 ? [] : (string[])[ComposeRuntime.Name]];
+        var orphans = containers.Where(container => !services.Contains(container.Service))
             .ToLookup(container => application.Topologies.Any(topology => IsRemovedNode(container, topology)));
         if (orphans[true].ToArray() is [_, ..] removed)
         {
@@ -149,7 +153,26 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).GetValue(ComposeWriter.ProjectVariable)
         : null;
 
-    private static IEnumerable<string> GetNodes(TopologyDeployment topology) => topology.Groups.SelectMany(group => group.Nodes);
+    /// <summary>
+    /// Starts or updates the runtime service. Then stops each topology that has outdated nodes, and returns the nodes of those topologies.
+    /// </summary>
+    private async Task<IEnumerable<string>> PrepareNodesAsync(PublishedApplication application, IReadOnlyList<ComposeContainer> containers)
+    {
+        ComposeContainer[] FindActive(TopologyDeployment topology) =>
+            [.. containers.Where(one => one.IsActive && (topology.Nodes.Contains(one.Service) || IsRemovedNode(one, topology)))];
+        var outdated = application.Topologies.Where(topology => ProtocolUpgrade.RequiresRestart(
+            Context, topology, [.. FindActive(topology).Where(one => !one.HasCurrentProtocol).Select(one => one.Service)])).ToArray();
+        string[] runtime = application.Topologies.Count == 0 ? [] : [ComposeRuntime.Name];
+        await UpdateNodesAsync("Starting", runtime, runtime).ConfigureAwait(false);
+        if (outdated.SelectMany(FindActive).ToArray() is [_, ..] active)
+        {
+            await Context.ReportAsync(
+                $"Stopping {string.Join(", ", active.Select(container => container.Service))}",
+                () => project.StopAsync(active, Context.Settings.Timeout)).ConfigureAwait(false);
+        }
+
+        return outdated.SelectMany(topology => topology.Nodes);
+    }
 
     /// <summary>Determines whether the first server of a topology is running with other counts than the published ones.</summary>
     private async Task<bool> HasOldShapeAsync(TopologyDeployment topology) => topology.Shape is { } shape

@@ -57,6 +57,9 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
     /// <summary>Returns the topologies that are already deployed to the target. Throws if the target is unreachable.</summary>
     public abstract Task<IEnumerable<TopologyDeployment>> FindDeployedAsync(PublishedApplication application);
 
+    /// <summary>Returns the node secret that a deployed topology uses, or null if it has none.</summary>
+    public abstract Task<string?> ReadNodeSecretAsync(TopologyDeployment topology);
+
     /// <summary>Returns whether an app is deployed, and already has a value for one of its parameters.</summary>
     public abstract Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter);
 

@@ -33,12 +33,20 @@ internal sealed class DeploymentValues(
 
     /// <summary>
     /// Throws if a deployed topology or app has a generated secret that isn't available locally. Continuing would replace the deployed
-    /// secret with a new one.
+    /// secret with a new one. A node secret that isn't in its file is read from the deployed nodes instead, except for a Raft group's.
     /// </summary>
     public async Task RequireKnownSecretsAsync()
     {
-        foreach (var topology in (await target.FindDeployedAsync(application).ConfigureAwait(false)).Select(one => one.Topology))
+        foreach (var deployment in await target.FindDeployedAsync(application).ConfigureAwait(false))
         {
+            var topology = deployment.Topology;
+            var nodeSecret = topology.Publication!.NodeSecret;
+            if (topology.PeerSecret is null && string.IsNullOrEmpty(Read(GetPath(nodeSecret)).GetValue(GetVariableName(nodeSecret)))
+                && await target.ReadNodeSecretAsync(deployment).ConfigureAwait(false) is { } deployed)
+            {
+                context.Configuration[GetKey(nodeSecret)] = deployed;
+            }
+
             ParameterResource?[] secrets = [topology.PasswordParameter, topology.PeerSecret];
             if (Array.Find(secrets, IsUnknown) is { } secret)
             {

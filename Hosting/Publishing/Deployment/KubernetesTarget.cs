@@ -1,5 +1,7 @@
+using System.Text;
 using Microsoft.Extensions.Logging;
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
 using RedisTopologies.Hosting.Publishing.Kubernetes;
@@ -60,6 +62,20 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
         return application.Topologies.Where(topology => sets.Contains($"statefulset.apps/{topology.Groups[0].Name}"));
     }
 
+    public override async Task<string?> ReadNodeSecretAsync(TopologyDeployment topology)
+    {
+        const string Variable = $".spec.template.spec.containers[*].env[?(@.name==\"{TopologyDeployment.PeerSecretVariable}\")]";
+        var key = PublishedApplication.GetVariableName(topology.Topology.Publication!.NodeSecret.Name);
+        return await ReadAsync($"statefulset/{topology.Groups[0].Name}", $"{Variable}.valueFrom.secretKeyRef.name").ConfigureAwait(false)
+            is [var secret]
+            && await ReadAsync($"secret/{secret}", $".data.{key}").ConfigureAwait(false) is [var value]
+                ? Encoding.UTF8.GetString(Convert.FromBase64String(value)).TrimEnd('\r', '\n')
+                : null;
+
+        Task<string[]> ReadAsync(string name, string path) =>
+            Context.Tools.RunAsync(Kubectl("get", name, "--ignore-not-found", $"--output=jsonpath={{{path}}}"));
+    }
+
     public override async Task<bool> HasParameterAsync(PublishedService app, ParameterResource parameter)
     {
         var workload = $"{(app.IsJob ? "job" : "deployment")}/{app.HostName}";
@@ -71,6 +87,7 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
     public override async Task DeployAsync(PublishedApplication application)
     {
         await DeleteJobsAsync(application).ConfigureAwait(false);
+        await StopOutdatedAsync(application).ConfigureAwait(false);
         await Context.ReportAsync(
             $"Applying {Folder} to {Description}",
             () => Context.Tools.RunAsync(Kubectl("apply", "--kustomize", Folder), Context.Settings.Timeout)).ConfigureAwait(false);
@@ -108,6 +125,38 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
             .ConfigureAwait(false) is [_, ..] existing)
         {
             await Context.ReportAsync($"Deleting {string.Join(", ", existing)}", () => RemoveAsync(existing)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Stops each topology that has outdated nodes, and waits until they have exited. Applying the manifests starts the topology again.
+    /// </summary>
+    private async Task StopOutdatedAsync(PublishedApplication application)
+    {
+        var (sets, pods) = (new List<string>(), new List<string>());
+        foreach (var topology in application.Topologies)
+        {
+            var groups = string.Join(',', topology.Groups.Select(group => group.Name));
+            var selector = $"--selector={CommonObjects.NameLabel} in ({groups}),statefulset.kubernetes.io/pod-name,"
+                + $"{NodeLauncher.ProtocolLabel}!={NodeLauncher.Protocol}";
+            var outdated = await Context.Tools.RunAsync(Kubectl("get", "pods", selector, "--output=name")).ConfigureAwait(false);
+            if (ProtocolUpgrade.RequiresRestart(Context, topology, [.. outdated.Select(pod => pod.Split('/')[^1])]))
+            {
+                sets.AddRange(topology.Groups.Select(group => $"statefulset/{group.Name}"));
+                pods.AddRange(outdated);
+            }
+        }
+
+        if (pods.Count > 0)
+        {
+            await Context.ReportAsync($"Stopping {string.Join(", ", sets)}", async () =>
+            {
+                // Check first that the cluster accepts the manifests, because nothing else would start the nodes again.
+                await Context.Tools.RunAsync(Kubectl("apply", "--kustomize", Folder, "--dry-run=server"), Context.Settings.Timeout)
+                    .ConfigureAwait(false);
+                await Context.Tools.RunAsync(Kubectl(["scale", "--replicas=0", .. sets])).ConfigureAwait(false);
+                await RemoveAsync(pods).ConfigureAwait(false);
+            }).ConfigureAwait(false);
         }
     }
 

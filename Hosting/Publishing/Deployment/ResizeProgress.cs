@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 
@@ -20,7 +21,7 @@ internal static class ResizeProgress
             var start = context.Time.GetTimestamp();
             foreach (var group in topology.Groups)
             {
-                while (await runInNode(group.Nodes[0], group.Command(NodeScript.Resized, $"{shape}")).ConfigureAwait(false)
+                while (await runInNode(group.Nodes[0], group.Command(NodeLauncher.Resized, $"{shape}")).ConfigureAwait(false)
                     is { Succeeded: false } result)
                 {
                     if (context.Time.GetElapsedTime(start) >= context.Settings.Timeout)

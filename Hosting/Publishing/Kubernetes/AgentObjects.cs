@@ -1,21 +1,22 @@
 using k8s;
 using k8s.Models;
+using RedisTopologies.Hosting.Publishing.Agent;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 
 /// <summary>
-/// Adds the agent to the pods of a resizable topology. The agent tells its node the size of the StatefulSets, and points the primary
-/// Service at the current primary. It is the only container that has an API token. See <c>agent.sh</c>.
+/// Adds the agent's sidecar to the pods of a resizable topology. The sidecar tells its node the size of the StatefulSets, and points the
+/// primary Service at the current primary. It is the only container that has an API token.
 /// </summary>
 internal static class AgentObjects
 {
-    /// <summary>The default image of the agent. Any image with a POSIX shell, awk and curl works.</summary>
-    public const string DefaultImage = "curlimages/curl:8.16.0";
+    /// <summary>The memory request of the sidecar, which covers an idle .NET process.</summary>
+    private const string Memory = "48Mi";
 
     /// <summary>
     /// The default grace period, in seconds. A pod that is removed by a resize keeps serving until its data has moved. In all other cases,
-    /// the node's script exits within about a minute.
+    /// the node exits within about a minute.
     /// </summary>
     private const int DefaultGracePeriodSeconds = 60 * 60;
 
@@ -29,10 +30,6 @@ internal static class AgentObjects
     private const int TokenLifetimeFactor = 6;
 
     private const string Name = "agent";
-    private const string ScriptResource = "agent.sh";
-
-    /// <summary>The name of the published script. The underscore keeps it from matching the script of a topology.</summary>
-    private const string ScriptFile = $"_{ScriptResource}";
     private const string SharedDirectory = "/agent";
     private const string AccountVolume = "agent-account";
     private const string AccountDirectory = "/var/run/secrets/agent";
@@ -65,8 +62,9 @@ internal static class AgentObjects
         workload.Server.LivenessProbe.TerminationGracePeriodSeconds = ProbeGracePeriodSeconds;
         workload.Server.Env.Add(CreateDirectoryVariable());
         MountEmptyDirectory(workload.Pod, workload.Server, Name, SharedDirectory);
-        workload.Scripts.Add(ScriptFile, NodeScript.Read(ScriptResource));
-        workload.AddSidecar(CreateContainer(workload, isServer ? topology.PrimaryService : null));
+        var sidecar = CreateContainer(workload, isServer ? topology.PrimaryService : null);
+        MountEmptyDirectory(workload.Pod, sidecar, $"{Name}-tmp", TemporaryDirectory);
+        workload.AddSidecar(sidecar, memory: Memory);
     }
 
     private static V1EnvVar CreateDirectoryVariable() => new() { Name = "AGENT_DIRECTORY", Value = SharedDirectory };
@@ -74,8 +72,8 @@ internal static class AgentObjects
     private static V1Container CreateContainer(NodeWorkload workload, string? primaryService) => new()
     {
         Name = Name,
-        Image = workload.Options.AgentImage ?? DefaultImage,
-        Command = ["/bin/sh", $"{NodeGroup.ScriptDirectory}/{ScriptFile}"],
+        Image = workload.Options.AgentImage ?? workload.Group.Image,
+        Command = [.. workload.Group.Command(NodeLauncher.Sidecar)],
         Env =
         [
             CreateFieldVariable(NodeGroup.NameVariable, "metadata.name"),
@@ -88,6 +86,7 @@ internal static class AgentObjects
         [
             new() { Name = Name, MountPath = SharedDirectory },
             new() { Name = NodeObjects.ScriptVolume, MountPath = NodeGroup.ScriptDirectory },
+            RuntimeObjects.CreateMount(),
             new() { Name = AccountVolume, MountPath = AccountDirectory, ReadOnlyProperty = true },
         ],
     };
@@ -132,7 +131,7 @@ internal static class AgentObjects
         new() { Verbs = [verb], ApiGroups = [apiGroup], Resources = [resource], ResourceNames = names };
 
     /// <summary>
-    /// Creates the Service that leads to the primary. The agent sets its selector. The manifest has none, so that <c>kubectl apply</c>
+    /// Creates the Service that leads to the primary. The sidecar sets its selector. The manifest has none, so that <c>kubectl apply</c>
     /// leaves it alone, and so that the Service leads nowhere until a primary is known.
     /// </summary>
     private static V1Service CreatePrimaryService(string name, NodeGroup group) => new V1Service

@@ -50,8 +50,8 @@ internal static class BackupObjects
                 JobTemplate = new() { Spec = new() { BackoffLimit = 0, Template = CreatePodTemplate(name, pod) } },
             },
         }.Initialize());
-        workload.Scripts.Add(JobScript, NodeScript.Read(JobResource));
-        workload.Tools.Add($"{name}.sh", NodeScript.Read("restore.sh")
+        workload.Scripts.Add(JobScript, EmbeddedFile.Read(JobResource));
+        workload.Tools.Add($"{name}.sh", EmbeddedFile.Read("restore.sh")
             .Replace("@NAME@", workload.Group.Name, StringComparison.Ordinal)
             .Replace("@NODES@", $"{workload.Group.Nodes.Count}", StringComparison.Ordinal));
     }

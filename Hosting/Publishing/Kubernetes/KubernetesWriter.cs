@@ -30,7 +30,11 @@ internal static class KubernetesWriter
                 KubernetesManifest.Write(groups.SelectMany(group => group.Objects.Append(group.StatefulSet))));
         }
 
-        foreach (var (name, script) in workloads.SelectMany(workload => workload.Scripts.Concat(workload.Tools)))
+        var parts = application.Topologies
+            .SelectMany(RuntimeObjects.GetParts, (topology, part) => (Group: topology.Groups[0], part.ConfigMap, part.File, part.Text))
+            .ToArray();
+        foreach (var (name, script) in workloads.SelectMany(workload => workload.Scripts.Concat(workload.Tools))
+            .Concat(parts.Select(part => KeyValuePair.Create(part.File, part.Text))))
         {
             if (!files.TryAdd(name, script) && files[name] != script)
             {
@@ -59,10 +63,9 @@ internal static class KubernetesWriter
             ("kind", "Kustomization"),
             ("namespace", application.Namespace),
             ("resources", files.Keys.Where(file => file.EndsWith(".yaml", StringComparison.Ordinal)).ToArray()),
-            ("configMapGenerator", workloads.Select(workload => Yaml.Map(
-                ("name", NodeObjects.GetConfigMap(workload.Group)),
-                ("files", workload.Scripts.Keys.ToArray()),
-                ("options", Yaml.Map(("labels", Yaml.Map((ScriptsLabel, workload.Group.Name))))))).ToArray()),
+            ("configMapGenerator", workloads
+                .Select(one => CreateGenerator(NodeObjects.GetConfigMap(one.Group), one.Group, one.Scripts.Keys))
+                .Concat(parts.Select(part => CreateGenerator(part.ConfigMap, part.Group, [part.File]))).ToArray()),
             ("secretGenerator", secrets.All.Select(secret =>
                 Yaml.Map(("name", secret.Name), ("envs", (string[])[secret.File]))).ToArray()))));
         foreach (var secret in secrets.All)
@@ -76,4 +79,7 @@ internal static class KubernetesWriter
             ? files.Concat(MonitoringFiles.Write()).ToDictionary(StringComparer.Ordinal)
             : files;
     }
+
+    private static IReadOnlyDictionary<string, object> CreateGenerator(string name, NodeGroup group, IEnumerable<string> files) =>
+        Yaml.Map(("name", name), ("files", files.ToArray()), ("options", Yaml.Map(("labels", Yaml.Map((ScriptsLabel, group.Name))))));
 }

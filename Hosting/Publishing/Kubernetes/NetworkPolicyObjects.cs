@@ -37,7 +37,7 @@ internal static partial class NetworkPolicyObjects
         var metrics = workload.Pod.Containers.SelectMany(container => container.Ports ?? []).Select(port => port.ContainerPort);
         V1NetworkPolicyIngressRule[] rules =
         [
-            CreateRule(group.Ports.All, topology.Groups.Select(peers => SelectPods(CreateSelector(peers.Name)))),
+            CreateRule(group.PeerPorts.Prepend(group.Ports.Port), topology.Groups.Select(peers => SelectPods(CreateSelector(peers.Name)))),
             CreateRule(
                 [group.Ports.Port],
                 [

@@ -1,6 +1,7 @@
 using k8s;
 using k8s.Models;
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Workloads;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 
@@ -31,7 +32,7 @@ internal static class NodeObjects
     private const string DefaultCpu = "100m";
     private const string DefaultMemory = "256Mi";
 
-    /// <summary>The names of the volumes that hold a node's data and the group's ConfigMap.</summary>
+    /// <summary>The names of the volumes that hold a node's data and its scripts.</summary>
     public const string DataVolume = "data";
     public const string ScriptVolume = "topology";
 
@@ -46,6 +47,7 @@ internal static class NodeObjects
         AddServices(workload);
         workload.Objects.Add(CreateBudget(group.Name));
         SpreadRules.AddTo(workload);
+        RuntimeObjects.AddTo(workload, log);
         AgentObjects.AddTo(workload);
         BackupObjects.AddTo(workload);
         MonitoringObjects.AddTo(workload);
@@ -110,7 +112,6 @@ internal static class NodeObjects
         var pod = CommonObjects.CreatePod(options);
         pod.TerminationGracePeriodSeconds = GracePeriodSeconds;
         pod.Containers.Add(container);
-        pod.Volumes.Add(new() { Name = ScriptVolume, ConfigMap = new() { Name = GetConfigMap(group) } });
         Restrict(pod, group.User);
         MountEmptyDirectory(pod, container, "tmp", TemporaryDirectory);
         return pod;
@@ -133,9 +134,9 @@ internal static class NodeObjects
         Ports = [.. group.Ports.All.Select(port => new V1ContainerPort { ContainerPort = port })],
         // The startup and liveness probes check only that the server responds.
         // Loading data or waiting for other nodes must not cause a restart.
-        StartupProbe = CreateProbe(group, NodeScript.Alive, StartupPeriodSeconds, StartupFailureThreshold),
-        LivenessProbe = CreateProbe(group, NodeScript.Alive, periodSeconds: 10, failureThreshold: 6),
-        ReadinessProbe = CreateProbe(group, NodeScript.Ready, periodSeconds: 5, failureThreshold: 3),
+        StartupProbe = CreateProbe(group, NodeLauncher.Alive, StartupPeriodSeconds, StartupFailureThreshold),
+        LivenessProbe = CreateProbe(group, NodeLauncher.Alive, periodSeconds: 10, failureThreshold: 6),
+        ReadinessProbe = CreateProbe(group, NodeLauncher.Ready, periodSeconds: 5, failureThreshold: 3),
         Resources = CreateResources(sizes, DefaultCpu, DefaultMemory),
         SecurityContext = CreateRestrictedContext(),
         VolumeMounts =

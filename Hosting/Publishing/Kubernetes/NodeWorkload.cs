@@ -25,7 +25,7 @@ internal sealed record NodeWorkload(
     public List<IKubernetesObject> Objects { get; } = [];
 
     /// <summary>Gets the contents of the files in the group's ConfigMap, by file name. Groups can share a file.</summary>
-    public Dictionary<string, string> Scripts { get; } = new(StringComparer.Ordinal) { [Group.ScriptFile] = Group.Script };
+    public Dictionary<string, string> Scripts { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Gets the contents of the scripts that an operator runs, by file name. They are published but not deployed.</summary>
     public Dictionary<string, string> Tools { get; } = new(StringComparer.Ordinal);

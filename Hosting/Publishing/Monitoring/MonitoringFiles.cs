@@ -14,11 +14,11 @@ internal static class MonitoringFiles
     /// <summary>Returns the contents of the files by relative path.</summary>
     public static IReadOnlyDictionary<string, string> Write()
     {
-        var alerts = NodeScript.Read(AlertsFile);
+        var alerts = EmbeddedFile.Read(AlertsFile);
         return new Dictionary<string, string>(StringComparer.Ordinal)
         {
             [$"{Directory}/{AlertsFile}"] = alerts,
-            [$"{Directory}/{DashboardFile}"] = NodeScript.Read(DashboardFile),
+            [$"{Directory}/{DashboardFile}"] = EmbeddedFile.Read(DashboardFile),
             [$"{Directory}/prometheus.yaml"] = "# Merge these settings into the configuration of a Prometheus that runs in the cluster.\n"
                 + Yaml.Write(Yaml.Map(("rule_files", (string[])[AlertsFile]), ("scrape_configs", (object[])[ScrapeJob.Create(null)]))),
             [$"{Directory}/operator.yaml"] = "# If you use the Prometheus Operator, apply this file to the application's namespace.\n"

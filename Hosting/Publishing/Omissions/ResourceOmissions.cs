@@ -74,10 +74,13 @@ internal static class ResourceOmissions
     private static void ReportAnnotations(IResource resource, bool isService, PublicationLog log)
     {
         var isWorkload = isService || resource is RedisTopologyResource { Publication.HasOwnServers: true };
-        if (resource.HasAnnotationOfType<WorkloadAnnotation>()
+        if (resource.Annotations.OfType<WorkloadAnnotation>().Any(annotation => !annotation.HasOnlyRuntimeImage)
             && !(isWorkload && log.Target is PublishingTargets.Compose or PublishingTargets.Kubernetes))
         {
-            log.WarnIgnored(resource.Name, "WithWorkloadOptions", "It applies only to containers on Kubernetes and Docker Compose.");
+            log.WarnIgnored(
+                resource.Name,
+                "WithWorkloadOptions",
+                "Except for RuntimeImage, the options apply only to containers on Kubernetes and Docker Compose.");
         }
 
         var local = new SortedSet<string>(StringComparer.Ordinal);

@@ -18,15 +18,8 @@ internal static class WorkloadReader
         IEnumerable<IResource> resources, IConfiguration configuration, PublicationLog log)
     {
         var root = configuration.GetSection(Section);
-        var defaults = Read(root.GetSection(SettingsReader.DefaultsSection));
-        var workloads = new Dictionary<string, WorkloadOptions>(StringComparer.OrdinalIgnoreCase);
-        foreach (var resource in resources.Where(one => one is RedisTopologyResource || ServiceReader.IsService(one)))
-        {
-            var inCode = resource.Annotations.OfType<WorkloadAnnotation>().Select(annotation => annotation.Options);
-            var options = inCode.Append(Read(root.GetSection(resource.Name))).Aggregate(defaults, Merge);
-            WorkloadValidator.Validate(options, $"{resource.Name}: ");
-            workloads.Add(resource.Name, options);
-        }
+        var workloads = resources.Where(one => one is RedisTopologyResource || ServiceReader.IsService(one))
+            .ToDictionary(resource => resource.Name, resource => Read(resource, configuration), StringComparer.OrdinalIgnoreCase);
 
         // This is only a warning, because an AppHost can add resources conditionally.
         foreach (var unknown in root.GetChildren().ExceptBy(
@@ -36,6 +29,18 @@ internal static class WorkloadReader
         }
 
         return workloads;
+    }
+
+    /// <summary>Returns the effective options of a topology or app.</summary>
+    /// <exception cref="DistributedApplicationException">An option is unknown or has an invalid value.</exception>
+    public static WorkloadOptions Read(IResource resource, IConfiguration configuration)
+    {
+        var root = configuration.GetSection(Section);
+        var defaults = Read(root.GetSection(SettingsReader.DefaultsSection));
+        var inCode = resource.Annotations.OfType<WorkloadAnnotation>().Select(annotation => annotation.Options);
+        var options = inCode.Append(Read(root.GetSection(resource.Name))).Aggregate(defaults, Merge);
+        WorkloadValidator.Validate(options, $"{resource.Name}: ");
+        return options;
     }
 
     /// <summary>Returns options in which the values of <paramref name="upper"/> take precedence. Lists are combined.</summary>

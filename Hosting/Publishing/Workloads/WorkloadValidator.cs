@@ -22,6 +22,7 @@ internal static partial class WorkloadValidator
     {
         const string Cores = "a number of CPU cores. Use a value such as 2, 0.5 or 500m";
         const string Size = "a size. Use a value such as 512Mi or 2Gi";
+        const string Image = "an image name. Use a value such as team/app:1";
         const string Name = "a Kubernetes name. Use lowercase letters, digits, hyphens and periods";
         const string Namespace = "the name of a namespace. Use lowercase letters, digits and hyphens";
 
@@ -34,10 +35,10 @@ internal static partial class WorkloadValidator
         Check(nameof(options.ImagePullSecrets), options.ImagePullSecrets, IsObjectName, Name);
         Check(nameof(options.ClientNamespaces), options.ClientNamespaces, DnsLabel().IsMatch, Namespace);
         Check(nameof(options.ScraperNamespaces), options.ScraperNamespaces, DnsLabel().IsMatch, Namespace);
-        Check(nameof(options.AgentImage), [options.AgentImage], ImageName().IsMatch, "an image name. Use a value such as team/curl:8");
-        Check(nameof(options.ExporterImage), [options.ExporterImage], ImageName().IsMatch, "an image name. Use a value such as team/app:1");
-        Check(
-            nameof(options.CollectorImage), [options.CollectorImage], ImageName().IsMatch, "an image name. Use a value such as team/app:1");
+        Check(nameof(options.RuntimeImage), [options.RuntimeImage], ImageName().IsMatch, Image);
+        Check(nameof(options.AgentImage), [options.AgentImage], ImageName().IsMatch, Image);
+        Check(nameof(options.ExporterImage), [options.ExporterImage], ImageName().IsMatch, Image);
+        Check(nameof(options.CollectorImage), [options.CollectorImage], ImageName().IsMatch, Image);
         Check(nameof(options.NodeSelector), options.NodeSelector.Keys, IsLabelKey, "a label key. Use a key such as kubernetes.io/arch");
         Check(nameof(options.NodeSelector), options.NodeSelector.Values, IsLabelValue, "a label value. Use letters, digits and -_.");
         Check(

@@ -1,3 +1,4 @@
+using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
@@ -10,6 +11,7 @@ using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Cluster;
+using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -85,12 +87,14 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
         + $"Remove {nameof(RedisTopologyPublishingExtensions.PublishAsContainer)} to use Azure Managed Redis, "
         + "which supports cluster clients.";
 
-    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
-        new(NodeScript.Records, "cluster.sh", "cluster-failover.sh", "cluster-plan.sh", "cluster-layout.sh")
-        {
-            ResizeParts = ["cluster-migration.sh", "cluster-safeguards.sh", "cluster-resize.sh"],
-            Shards = masters,
-        };
+    int? ICustomPublishing.Shards => masters;
+
+    TimeSpan? ICustomPublishing.DetectionTime =>
+        int.TryParse(Settings.GetConfigurationValue("cluster-node-timeout"), CultureInfo.InvariantCulture, out var milliseconds)
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : Settings.ClusterNodeTimeout;
+
+    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Cluster;
 
     internal override IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>

@@ -8,6 +8,7 @@ using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Raft;
+using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -106,7 +107,9 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
         (configuration with { ClientRules = RaftConfiguration.ClientRules })
             .BuildServerConfig(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
 
-    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) => new("raft.sh") { ResizeParts = ["raft-resize.sh"] };
+    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Raft;
+
+    string ICustomPublishing.GetRules(IRedisNodeResource node, TopologyUser user) => $"{user.Rules} {RaftConfiguration.ClientRules}";
 
     /// <summary>
     /// Returns whether any node is uninitialized and must be told to join the group, even if other nodes are down. Initialized nodes rejoin

@@ -6,6 +6,7 @@ using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Replication;
+using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -42,6 +43,5 @@ public sealed class RedisReplicationResource(string name, int replicas)
 
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
-        new(NodeScript.Records, NodeScript.Replication) { ResizeParts = [NodeScript.ReplicationResize] };
+    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Replication;
 }

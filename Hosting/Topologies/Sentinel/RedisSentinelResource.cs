@@ -8,6 +8,7 @@ using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Sentinel;
+using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -69,19 +70,12 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    NodeScript ICustomPublishing.GetScript(IRedisNodeResource node) =>
-        (node.IsSentinel
-            ? new NodeScript("monitoring.sh", "sentinel.sh")
-            : new(NodeScript.Records, NodeScript.Replication, "monitoring.sh", "watched.sh", "watched-handover.sh")) with
-        {
-            ResizeParts = node.IsSentinel ? ["sentinel-resize.sh"] : [NodeScript.ReplicationResize, "watched-resize.sh"],
-            Variables = new Dictionary<string, string>(StringComparer.Ordinal)
-            {
-                ["service"] = ServiceName,
-                ["down_after"] = $"{(long)Settings.DownAfter.TotalMilliseconds}",
-                ["failover_timeout"] = $"{(long)Settings.FailoverTimeout.TotalMilliseconds}",
-            },
-        };
+    TimeSpan? ICustomPublishing.DetectionTime => Settings.DownAfter;
+
+    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => node.IsSentinel ? NodeKind.Sentinel : NodeKind.Monitored;
+
+    string ICustomPublishing.GetRules(IRedisNodeResource node, TopologyUser user) =>
+        node.IsSentinel ? SentinelConfiguration.UserRules : $"{user.Rules} {NodeUser.ClientRules}";
 
     internal override TopologySpecification CompleteSpecification(TopologySpecification common) => common with
     {

@@ -13,7 +13,7 @@ internal static class SentinelConfiguration
     /// The ACL rules for users on a sentinel. Clients authenticate with the same credentials as on the data nodes, and can query and
     /// subscribe but can't change anything.
     /// </summary>
-    private const string UserRules = "&* +ping +role +info +subscribe +psubscribe +unsubscribe +punsubscribe +client|setname +client|id "
+    public const string UserRules = "&* +ping +role +info +subscribe +psubscribe +unsubscribe +punsubscribe +client|setname +client|id "
         + $"{NodeUser.SentinelQueries} +sentinel|myid +sentinel|ckquorum";
 
     public static string Create(NodeConfiguration node)
@@ -28,7 +28,6 @@ internal static class SentinelConfiguration
             user.AddTo(text, UserRules);
         }
 
-        return (node.Name is null ? text : text.Add("sentinel resolve-hostnames", "yes").Add("sentinel announce-hostnames", "yes"))
-            .ToString();
+        return text.ToString();
     }
 }

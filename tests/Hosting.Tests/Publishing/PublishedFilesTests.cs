@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using RedisTopologies.Hosting.Publishing;
 
 namespace Hosting.Tests.Publishing;
@@ -8,17 +9,18 @@ namespace Hosting.Tests.Publishing;
 /// committing.
 /// </summary>
 /// <remarks>
-/// A baseline contains only generated text. The line <c># &lt;source NAME&gt;</c> stands for an exact copy of the source file NAME.
+/// A baseline contains only generated text. The line <c># &lt;source NAME&gt;</c> stands for an exact copy of the source file NAME. The agent
+/// and the hashes of scripts are left out, so that editing them doesn't change the baselines.
 /// </remarks>
-public sealed class PublishedFilesTests
+public sealed partial class PublishedFilesTests
 {
     private const string RecordVariable = "PUBLISHING_RECORD";
     private const string ScriptExtension = ".sh";
 
     /// <summary>The contents of the files that the hosting package copies to its output, by file name.</summary>
-    private static readonly Dictionary<string, string> Sources = typeof(NodeScript).Assembly.GetManifestResourceNames()
+    private static readonly Dictionary<string, string> Sources = typeof(EmbeddedFile).Assembly.GetManifestResourceNames()
         .Where(name => Path.GetExtension(name) is ScriptExtension or ".bicep" or ".yaml" or ".json")
-        .ToDictionary(name => name, NodeScript.Read, StringComparer.Ordinal);
+        .ToDictionary(name => name, EmbeddedFile.Read, StringComparer.Ordinal);
 
     [Theory]
     [InlineData("compose")]
@@ -56,7 +58,8 @@ public sealed class PublishedFilesTests
     {
         using var application = new PublishedApp();
         var published = (await application.PublishAsync(target, configure))
-            .ToDictionary(file => file.Key, file => AbbreviateSources(file.Value), StringComparer.Ordinal);
+            .Where(file => !Path.GetFileName(file.Key).StartsWith("_agent.", StringComparison.Ordinal))
+            .ToDictionary(file => file.Key, file => Scrub(AbbreviateSources(file.Value)), StringComparer.Ordinal);
         published.Add("log.txt", application.Log);
         if (Environment.GetEnvironmentVariable(RecordVariable) is "1")
         {
@@ -77,6 +80,19 @@ public sealed class PublishedFilesTests
     private static string AbbreviateSources(string published) =>
         Sources.Aggregate(published, (text, source) => text.Replace(source.Value, $"# <source {source.Key}>\n", StringComparison.Ordinal));
 
+    private static string Scrub(string published) => VariableLines().Replace(AgentText().Replace(published, "<omitted>"), string.Empty);
+
+    /// <summary>Matches the agent and the hashes of scripts.</summary>
+    [GeneratedRegex(@"(?<=#agent(-hash)? )[\w+/=]+|(?<=redis-topologies\.script: )\S+", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex AgentText();
+
+    /// <summary>Matches the agent's runtime configuration, and the references to ConfigMaps that only a larger agent needs.</summary>
+    [GeneratedRegex(
+        @"^#runtime .*\n|^(?<indent> +)- (configMap:\n +)?name: \S+-scripts-[2-9]\n(\k<indent> .*\n)*",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture,
+        10_000)]
+    private static partial Regex VariableLines();
+
     private static void Record(string baseline, IReadOnlyDictionary<string, string> files)
     {
         var folder = GetDirectory(baseline, "");
@@ -94,15 +110,12 @@ public sealed class PublishedFilesTests
 
     private static string GetPath(string baseline, string file) => Path.Combine(GetDirectory(baseline, file), Path.GetFileName(file));
 
-    /// <summary>
-    /// Returns the baseline directory for a file. Node scripts and static Bicep files are the same in every test, so they share one
-    /// directory.
-    /// </summary>
+    /// <summary>Returns the baseline directory for a file. Static files are the same in every test, so they share one directory.</summary>
     private static string GetDirectory(string baseline, string file) => Path.Combine(
         GetSourceDirectory(),
         "Recorded",
-        file.EndsWith(ScriptExtension, StringComparison.Ordinal)
-            || file is "managed-redis.bicep" or "managed-redis-size.bicep" or "redis-environment.bicep" or "redis-secrets-backup.bicep"
+        Path.GetFileName(file) is "_runtime.sh" or ScriptExtension
+            or "managed-redis.bicep" or "managed-redis-size.bicep" or "redis-environment.bicep" or "redis-secrets-backup.bicep"
             ? "scripts"
             : baseline);
 

@@ -116,35 +116,5 @@ public sealed class TlsModelTests
         Assert.DoesNotContain("Warning", application.Log, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_published_node_escapes_ACL_passwords_and_rules_and_rejects_an_empty_password()
-    {
-        var script = TopologyDeployment.Create(Server("cache").WithUser("shop", "~$a:* +get").Resource).Seeds.Script
-            .Replace("run \"$@\"", "settings", StringComparison.Ordinal);
-        Task<string> SettingsAsync(string password) => Tool.RunAsync("env", [$"PASSWORD_OF_SHOP={password}", "sh", "-c", script]);
-
-        Assert.Contains("""user shop on ">a\"$b" "~$a:*" +get +ping""", await SettingsAsync("a\"$b\r\n"), StringComparison.Ordinal);
-        var exception = await Assert.ThrowsAsync<InvalidOperationException>(() => SettingsAsync(""));
-        Assert.Contains("PASSWORD_OF_SHOP is empty", exception.Message, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("pkcs8 -topk8 -in server.key", "TLS_KEY is encrypted")]
-    [InlineData("ec -aes128 -in server.key", "TLS_KEY is encrypted")]
-    [InlineData("pkcs12 -export -in server.pem -inkey server.key", "Convert a PFX or DER file")]
-    public async Task A_published_node_explains_why_it_cannot_use_a_key(string command, string cause)
-    {
-        using var certificates = new Certificates();
-        var script = TopologyDeployment.Create(Server("cache").WithTls().Resource).Seeds.Script
-            .Replace("run \"$@\"", "write_files", StringComparison.Ordinal);
-        var variables = "TLS_CERTIFICATE=$(base64 -w0 server.pem) TLS_AUTHORITY=$(base64 -w0 authority.pem) "
-            + $"TLS_KEY=$(openssl {command} -passout pass:secret | base64 -w0)\n";
-
-        var exception = await Assert.ThrowsAsync<InvalidOperationException>(
-            () => Tool.RunAsync("sh", ["-c", $"set -a; {variables}set +a\n{script}"], Path.GetDirectoryName(certificates.ServerFile)));
-
-        Assert.Contains(cause, exception.Message, StringComparison.Ordinal);
-    }
-
     private IResourceBuilder<RedisServerResource> Server(string name) => _builder.AddRedisServer(name).WithDeveloperCertificate();
 }

@@ -9,13 +9,13 @@ public sealed class ComposeDeploymentTests : DeploymentTest
         Application += builder => builder.AddRedisReplication("other", replicas: 2);
 
         Assert.Empty(await DeployAsync(Compose));
-        Assert.Equal(["cache-1 cache-2 other-1 other-2 other-3", "app"], Tools.Started);
+        Assert.Equal([FakeTools.Runtime, "cache-1 cache-2 other-1 other-2 other-3", "app"], Tools.Started);
 
         Tools.Containers["other-2"] = "exited none 1 0";
         Tools.Replies["printenv NODE_SHAPE"] = FakeTools.Success("3 0 0\n");
         Tools.Containers["removed"] = "running none 0 0";
         Assert.Empty(await DeployAsync(Compose));
-        Assert.Equal(["other-2", "cache-1 other-1", "cache-2 other-3", "app"], Tools.Started);
+        Assert.Equal([FakeTools.Runtime, "other-2", "cache-1 other-1", "cache-2 other-3", "app"], Tools.Started);
         AssertContains("aren't part of the application: removed.", Run.Log);
     }
 
@@ -28,7 +28,35 @@ public sealed class ComposeDeploymentTests : DeploymentTest
 
         Assert.Empty(await DeployAsync(Compose));
 
-        Assert.Equal(["cache-1 cache-2", "app"], Tools.Started);
+        Assert.Equal([FakeTools.Runtime, "cache-1 cache-2", "app"], Tools.Started);
+    }
+
+    [Fact]
+    public async Task Outdated_Redis_nodes_stop_before_any_is_updated_and_outdated_Raft_nodes_take_turns()
+    {
+        Application += builder => builder.AddRedisRaft("group");
+        Assert.Empty(await DeployAsync(Compose));
+        Tools.Outdated.UnionWith(["cache-2", "group-1", "group-2", "group-3"]);
+
+        Assert.Empty(await DeployAsync(Compose));
+
+        Assert.Equal([FakeTools.Runtime, "cache-1 cache-2", "group-1", "group-2", "group-3", "app"], Tools.Started);
+        Assert.Equal(
+            "docker stop id-cache-1 id-cache-2",
+            Tools.Commands.TakeWhile(command => !command.EndsWith("--no-deps cache-1 cache-2", StringComparison.Ordinal)).Last());
+        AssertContains("cache has nodes from another version", Run.Log);
+        Assert.DoesNotContain("aren't part of the application", Run.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_upgrade_that_would_remove_an_outdated_node_changes_no_container()
+    {
+        Assert.Empty(await DeployAsync(Compose));
+        Tools.Containers["cache-3"] = "running healthy 0 0";
+        Tools.Outdated.UnionWith(["cache-1", "cache-2", "cache-3"]);
+
+        AssertContains("Deploy it with its current size first", await DeployAsync(Compose));
+        Assert.Empty(Tools.Started);
     }
 
     [Fact]
@@ -59,7 +87,7 @@ public sealed class ComposeDeploymentTests : DeploymentTest
 
         AssertContains(expected, error);
         AssertContains("Bad directive after ***", error);
-        Assert.Equal(["cache-1"], Tools.Started);
+        Assert.Equal([FakeTools.Runtime, "cache-1"], Tools.Started);
         Assert.DoesNotContain("TopSecret", Run.Log + string.Concat(Tools.Commands), StringComparison.Ordinal);
     }
 

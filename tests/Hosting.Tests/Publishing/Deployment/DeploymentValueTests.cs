@@ -53,6 +53,30 @@ public sealed class DeploymentValueTests : DeploymentTest
         Assert.Empty(await DeployAsync([.. settings, "--Parameters:api-secret=Deployed"]));
     }
 
+    [Theory]
+    [InlineData(Compose, "compose/.env", false, "[A-Za-z0-9]{20,}")]
+    [InlineData(Compose, "compose/.env", true, "Deployed")]
+    [InlineData(Kubernetes, "kubernetes/cache.env", false, "[A-Za-z0-9]{20,}")]
+    [InlineData(Kubernetes, "kubernetes/cache.env", true, "Deployed")]
+    public async Task The_node_secret_is_read_from_a_deployment_that_has_one(string target, string file, bool hasSecret, string expected)
+    {
+        string[] settings = [target, "--Parameters:cache-password=Shared"];
+        Assert.Empty(await DeployAsync(settings));
+        Run.DeleteState();
+        Directory.Delete(Run.GetPath(""), recursive: true);
+        Tools.Replies["get statefulsets --output=name"] = FakeTools.Success("statefulset.apps/cache");
+        if (hasSecret)
+        {
+            Tools.Replies["\"PEER_SECRET\"}}"] = FakeTools.Success("PEER_SECRET=Deployed\n\nPEER_SECRET=Deployed");
+            Tools.Replies["secretKeyRef.name"] = FakeTools.Success("cache-secrets-5f7g");
+            Tools.Replies["secret/cache-secrets-5f7g"] = FakeTools.Success(Convert.ToBase64String("Deployed"u8));
+        }
+
+        Assert.Empty(await DeployAsync(settings));
+
+        Assert.Matches($"\nCACHE_NODE_SECRET={expected}\n", await File.ReadAllTextAsync(Run.GetPath(file)));
+    }
+
     [Fact]
     public async Task User_edits_are_preserved_and_generated_lines_follow_the_configuration()
     {

@@ -9,10 +9,15 @@ namespace Hosting.Tests.Publishing.Deployment;
 /// <summary>Simulates docker, Docker Compose, kubectl and Aspire's image builder, and records each call.</summary>
 internal sealed class FakeTools : ProcessRunner, IResourceContainerImageManager
 {
+    public const string Runtime = "0-node-runtime";
+
     private readonly ConcurrentQueue<string> _commands = [];
 
     /// <summary>Gets the state of each container in <c>docker inspect</c> format, keyed by service name.</summary>
     public Dictionary<string, string> Containers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Gets the services whose containers have no protocol label, like the nodes of version 0.7.</summary>
+    public HashSet<string> Outdated { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Gets the recorded owners, keyed by the name of the volume or ConfigMap.</summary>
     public Dictionary<string, string> Owners { get; } = new(StringComparer.Ordinal);
@@ -85,10 +90,12 @@ internal sealed class FakeTools : ProcessRunner, IResourceContainerImageManager
                 break;
             case ["kubectl", _, "get", "configmaps", .. var names]:
                 return Success(string.Join('\n', names.Where(Owners.ContainsKey).Select(name => $"{name}   {Owners[name]}")));
-            case ["docker" or "podman", "inspect", ..] when line.Contains("working_dir", StringComparison.Ordinal):
+            case ["docker" or "podman", "inspect", ..]
+                when line.Contains("working_dir", StringComparison.Ordinal) || line.Contains("PEER_SECRET", StringComparison.Ordinal):
                 break;
             case ["docker" or "podman", "inspect", ..]:
-                return Success(string.Join('\n', Containers.Select(one => $"id-{one.Key} {one.Key} {one.Value}")));
+                return Success(string.Join(
+                    '\n', Containers.Select(one => $"id-{one.Key} {one.Key} {one.Value} {(Outdated.Contains(one.Key) ? "" : "1")}")));
             case ["docker" or "podman", "image", "inspect", ..]:
                 return Success($"sha256:{new string('a', 64)}");
             case ["kubectl", "config", "current-context"]:
@@ -99,7 +106,8 @@ internal sealed class FakeTools : ProcessRunner, IResourceContainerImageManager
             case var words when words.Contains("up"):
                 foreach (var service in ParseServices(line))
                 {
-                    Containers[service] = StateAfterStart(service);
+                    Containers[service] = service == Runtime ? "running healthy 0 0" : StateAfterStart(service);
+                    Outdated.Remove(service);
                 }
 
                 break;

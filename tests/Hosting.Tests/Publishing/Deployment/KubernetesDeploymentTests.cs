@@ -18,6 +18,8 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         [
             "get statefulsets --output=name",
             "get --ignore-not-found --output=name job/job",
+            "get pods --selector=app.kubernetes.io/name in (cache,cache-sentinel),statefulset.kubernetes.io/pod-name,"
+                + "redis-topologies.protocol!=1 --output=name",
             $"apply --kustomize {Run.GetPath("kubernetes")}",
             "rollout status statefulset/cache --timeout=600s",
             "rollout status statefulset/cache-sentinel --timeout=600s",
@@ -47,6 +49,25 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
         Assert.Equal(
             "kubectl --context=current delete --ignore-not-found --cascade=foreground job.batch/old",
             Tools.Commands.TakeWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)).Last());
+    }
+
+    [Fact]
+    public async Task Outdated_nodes_have_exited_before_the_manifests_are_applied()
+    {
+        Application = builder => builder.AddRedisSentinel("cache");
+        Tools.Replies["protocol!=1"] = FakeTools.Success("pod/cache-1\npod/cache-sentinel-2");
+
+        Assert.Empty(await DeployAsync(Kubernetes));
+
+        Assert.Equal(
+            [
+                $"apply --kustomize {Run.GetPath("kubernetes")} --dry-run=server",
+                "scale --replicas=0 statefulset/cache statefulset/cache-sentinel",
+                "delete --ignore-not-found --cascade=foreground pod/cache-1 pod/cache-sentinel-2",
+                $"apply --kustomize {Run.GetPath("kubernetes")}",
+            ],
+            Tools.Commands.SkipWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)).Take(4)
+                .Select(command => command.Split(' ', 3)[2]));
     }
 
     [Fact]

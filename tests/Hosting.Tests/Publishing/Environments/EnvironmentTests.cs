@@ -1,4 +1,3 @@
-using System.Text;
 using Aspire.Hosting.Docker;
 using RedisLib;
 using RedisTopologies.Hosting.Publishing;
@@ -52,8 +51,10 @@ public sealed class EnvironmentTests : IDisposable
         Assert.Empty(topology!.Nodes);
         Assert.All(nodes, node =>
         {
-            var volume = Assert.Single(node.Resource.Annotations.OfType<ContainerMountAnnotation>());
+            var volume = Assert.Single(node.Resource.Annotations.OfType<ContainerMountAnnotation>(), mount => !mount.IsReadOnly);
             Assert.Equal((ContainerMountType.Volume, $"{node.Resource.Name}-data", "/data"), (volume.Type, volume.Source, volume.Target));
+            Assert.Equal(["cache-node-runtime"], node.Waits);
+            Assert.All(node.Variables.Values, value => Assert.InRange(value.Length, 1, 127 * 1024));
             Assert.Equal("<cache-password>", node.Variables["REDIS_PASSWORD"]);
             Assert.DoesNotContain(node.Variables.Values.Concat(node.Arguments), text => text.AsSpan().ContainsAny("${}"));
         });
@@ -65,13 +66,9 @@ public sealed class EnvironmentTests : IDisposable
         await PublishAsync(builder => AddApp(builder.AddRedisSentinel("Cache", replicas: 1).PublishAsContainer()));
 
         var sentinel = _environment.Workloads["cache-sentinel-2"].Variables;
-        var script = Encoding.UTF8.GetString(Convert.FromBase64String(sentinel["NODE_SCRIPT"]));
-        Assert.Equal("cache-sentinel-2-service", sentinel["NODE"]);
+        Assert.Equal("cache-sentinel-2", sentinel["NODE"]);
         Assert.Equal("cache-1-service cache-2-service", sentinel["NODE_SERVERS"]);
-        Assert.Equal("cache-sentinel-1-service cache-sentinel-2-service cache-sentinel-3-service", sentinel["NODE_GROUP"]);
-        Assert.Equal(sentinel["NODE_GROUP"], _environment.Workloads["cache-1"].Variables["NODE_SENTINELS"]);
-        Assert.Contains("\nnodes=$NODE_GROUP\n", script, StringComparison.Ordinal);
-        Assert.DoesNotMatch(@"cache-(sentinel-)?[123]'", script);
+        Assert.Equal("cache-sentinel-1-service cache-sentinel-2-service cache-sentinel-3-service", sentinel["NODE_SENTINELS"]);
         Assert.Equal("redis://:<Cache-password>@cache-sentinel-1-service:26379", _environment.Workloads["app"].Variables["CACHE_URI"]);
     }
 

@@ -1,5 +1,27 @@
 # This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
+  "0-node-runtime":
+    image: mcr.microsoft.com/dotnet/runtime:10.0
+    user: "0"
+    entrypoint:
+      - /bin/sh
+      - /topology/_runtime.sh
+      - stay
+    volumes:
+      - "0-node-runtime:/node-runtime"
+      - "./nodes/_runtime.sh:/topology/_runtime.sh:ro"
+    healthcheck:
+      test:
+        - CMD
+        - test
+        - "-e"
+        - /tmp/runtime-copied
+      interval: "5s"
+      timeout: "5s"
+      start_period: "600s"
+    labels:
+      redis-topologies.script: <omitted>
+    restart: unless-stopped
   pair-1:
     image: redis-topologies-test:7.0
     user: "999"
@@ -10,9 +32,11 @@ services:
       NODE: pair-1
       NODE_SHAPE: "2 0 0"
       REDIS_PASSWORD: ${OWN_PASSWORD:?set it in .env}
+      PEER_SECRET: ${PAIR_NODE_SECRET:?set it in .env}
     volumes:
       - pair-1:/data
-      - "./scripts/pair.sh:/topology/pair.sh:ro"
+      - "./nodes/pair.sh:/topology/pair.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - pair-shape:/var/tmp
     healthcheck:
       test:
@@ -24,7 +48,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "2003b7f3"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -172,3 +197,4 @@ volumes:
   pair-2: {}
   shared: {}
   pair-shape: {}
+  "0-node-runtime": {}

@@ -1,5 +1,27 @@
 # This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
+  "0-node-runtime":
+    image: mcr.microsoft.com/dotnet/runtime:10.0
+    user: "0"
+    entrypoint:
+      - /bin/sh
+      - /topology/_runtime.sh
+      - stay
+    volumes:
+      - "0-node-runtime:/node-runtime"
+      - "./nodes/_runtime.sh:/topology/_runtime.sh:ro"
+    healthcheck:
+      test:
+        - CMD
+        - test
+        - "-e"
+        - /tmp/runtime-copied
+      interval: "5s"
+      timeout: "5s"
+      start_period: "600s"
+    labels:
+      redis-topologies.script: <omitted>
+    restart: unless-stopped
   single-1:
     image: valkey/valkey:9.1
     user: "999"
@@ -8,9 +30,11 @@ services:
       - /topology/single.sh
     environment:
       NODE: single-1
+      PEER_SECRET: ${SINGLE_NODE_SECRET:?set it in .env}
     volumes:
       - single-1:/data
-      - "./scripts/single.sh:/topology/single.sh:ro"
+      - "./nodes/single.sh:/topology/single.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
     healthcheck:
       test:
         - CMD
@@ -21,7 +45,10 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "8e228dbd"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
+    depends_on:
+      - "0-node-runtime"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-1:
@@ -34,9 +61,11 @@ services:
       NODE: pair-1
       NODE_SHAPE: "2 0 0"
       REDIS_PASSWORD: ${PAIR_PASSWORD:?set it in .env}
+      PEER_SECRET: ${PAIR_NODE_SECRET:?set it in .env}
     volumes:
       - pair-1:/data
-      - "./scripts/pair.sh:/topology/pair.sh:ro"
+      - "./nodes/pair.sh:/topology/pair.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - pair-shape:/var/tmp
     healthcheck:
       test:
@@ -48,7 +77,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "2003b7f3"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   pair-2:
@@ -69,9 +99,11 @@ services:
       NODE: watched-1
       NODE_SHAPE: "3 3 0"
       REDIS_PASSWORD: ${WATCHED_PASSWORD:?set it in .env}
+      PEER_SECRET: ${WATCHED_NODE_SECRET:?set it in .env}
     volumes:
       - watched-1:/data
-      - "./scripts/watched.sh:/topology/watched.sh:ro"
+      - "./nodes/watched.sh:/topology/watched.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - watched-shape:/var/tmp
     healthcheck:
       test:
@@ -83,7 +115,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "093d2f1e"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-2:
@@ -112,9 +145,11 @@ services:
       NODE: watched-sentinel-1
       NODE_SHAPE: ""
       REDIS_PASSWORD: ${WATCHED_PASSWORD:?set it in .env}
+      PEER_SECRET: ${WATCHED_NODE_SECRET:?set it in .env}
     volumes:
       - watched-sentinel-1:/data
-      - "./scripts/watched-sentinel.sh:/topology/watched-sentinel.sh:ro"
+      - "./nodes/watched-sentinel.sh:/topology/watched-sentinel.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - watched-shape:/var/tmp
     healthcheck:
       test:
@@ -126,7 +161,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: c837c2e7
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   watched-sentinel-2:
@@ -155,9 +191,11 @@ services:
       NODE: cluster-1
       NODE_SHAPE: "6 0 1"
       REDIS_PASSWORD: ${CLUSTER_PASSWORD:?set it in .env}
+      PEER_SECRET: ${CLUSTER_NODE_SECRET:?set it in .env}
     volumes:
       - cluster-1:/data
-      - "./scripts/cluster.sh:/topology/cluster.sh:ro"
+      - "./nodes/cluster.sh:/topology/cluster.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - cluster-shape:/var/tmp
     healthcheck:
       test:
@@ -169,7 +207,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "8d1403a2"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   cluster-2:
@@ -225,7 +264,8 @@ services:
       PEER_SECRET: ${GROUP_RAFT_SECRET:?set it in .env}
     volumes:
       - group-1:/data
-      - "./scripts/group.sh:/topology/group.sh:ro"
+      - "./nodes/group.sh:/topology/group.sh:ro"
+      - "0-node-runtime:/node-runtime:ro"
       - group-shape:/var/tmp
     healthcheck:
       test:
@@ -237,7 +277,8 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: "85bd07e0"
+      redis-topologies.script: <omitted>
+      redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
   group-2:
@@ -337,3 +378,4 @@ volumes:
   watched-shape: {}
   cluster-shape: {}
   group-shape: {}
+  "0-node-runtime": {}

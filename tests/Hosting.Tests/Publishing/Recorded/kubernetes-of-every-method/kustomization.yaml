@@ -12,7 +12,13 @@ configMapGenerator:
   - name: pair-scripts
     files:
       - pair.sh
-      - "_agent.sh"
+      - "_runtime.sh"
+    options:
+      labels:
+        redis-topologies/scripts: pair
+  - name: pair-scripts-1
+    files:
+      - "_agent.1"
     options:
       labels:
         redis-topologies/scripts: pair

@@ -166,9 +166,10 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,agent
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime,agent,agent-tmp
       labels:
         app.kubernetes.io/name: cluster
+        redis-topologies.protocol: "1"
     spec:
       affinity:
         podAntiAffinity:
@@ -203,6 +204,11 @@ spec:
                 secretKeyRef:
                   name: cluster-secrets
                   key: CLUSTER_PASSWORD
+            - name: PEER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: cluster-secrets
+                  key: CLUSTER_NODE_SECRET
             - name: AGENT_DIRECTORY
               value: /agent
           image: redis:8.6
@@ -255,12 +261,16 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent
               mountPath: /agent
         - name: agent
           command:
             - /bin/sh
-            - /topology/_agent.sh
+            - /topology/cluster.sh
+            - kubernetes
           env:
             - name: NODE
               valueFrom:
@@ -270,11 +280,11 @@ spec:
               value: /agent
             - name: SERVER_GROUP
               value: cluster
-          image: curlimages/curl:8.16.0
+          image: redis:8.6
           resources:
             requests:
               cpu: "10m"
-              memory: "16Mi"
+              memory: "48Mi"
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -286,10 +296,36 @@ spec:
               mountPath: /agent
             - name: topology
               mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent-account
               mountPath: /var/run/secrets/agent
               readOnly: true
+            - name: agent-tmp
+              mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -309,10 +345,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: cluster-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: cluster-scripts
+              - configMap:
+                  name: cluster-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: cluster.sh.1
+        - name: runtime
           emptyDir: {}
         - name: agent-account
           projected:
@@ -331,6 +376,8 @@ spec:
                         fieldPath: metadata.namespace
                       path: namespace
         - name: agent
+          emptyDir: {}
+        - name: agent-tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

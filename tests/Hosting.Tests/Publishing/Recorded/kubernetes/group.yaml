@@ -140,9 +140,10 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9180"
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,agent
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime,agent,agent-tmp
       labels:
         app.kubernetes.io/name: group
+        redis-topologies.protocol: "1"
         redis-topology: group
         redis-topology-mode: raft
     spec:
@@ -238,12 +239,16 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent
               mountPath: /agent
         - name: agent
           command:
             - /bin/sh
-            - /topology/_agent.sh
+            - /topology/group.sh
+            - kubernetes
           env:
             - name: NODE
               valueFrom:
@@ -255,11 +260,11 @@ spec:
               value: group
             - name: PRIMARY_SERVICE
               value: group-primary
-          image: curlimages/curl:8.16.0
+          image: registry.example/raftnode:1.0
           resources:
             requests:
               cpu: "10m"
-              memory: "16Mi"
+              memory: "48Mi"
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -271,10 +276,36 @@ spec:
               mountPath: /agent
             - name: topology
               mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent-account
               mountPath: /var/run/secrets/agent
               readOnly: true
+            - name: agent-tmp
+              mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -294,10 +325,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: group-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: group-scripts
+              - configMap:
+                  name: group-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: group.sh.1
+        - name: runtime
           emptyDir: {}
         - name: agent-account
           projected:
@@ -316,6 +356,8 @@ spec:
                         fieldPath: metadata.namespace
                       path: namespace
         - name: agent
+          emptyDir: {}
+        - name: agent-tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

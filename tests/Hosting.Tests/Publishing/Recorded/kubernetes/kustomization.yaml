@@ -12,45 +12,79 @@ configMapGenerator:
   - name: single-scripts
     files:
       - single.sh
+      - "_runtime.sh"
     options:
       labels:
         redis-topologies/scripts: single
   - name: pair-scripts
     files:
       - pair.sh
-      - "_agent.sh"
+      - "_runtime.sh"
     options:
       labels:
         redis-topologies/scripts: pair
   - name: watched-scripts
     files:
       - watched.sh
-      - "_agent.sh"
+      - "_runtime.sh"
     options:
       labels:
         redis-topologies/scripts: watched
   - name: watched-sentinel-scripts
     files:
       - watched-sentinel.sh
-      - "_agent.sh"
+      - "_runtime.sh"
     options:
       labels:
         redis-topologies/scripts: watched-sentinel
   - name: cluster-scripts
     files:
       - cluster.sh
-      - "_agent.sh"
+      - "_runtime.sh"
     options:
       labels:
         redis-topologies/scripts: cluster
   - name: group-scripts
     files:
       - group.sh
-      - "_agent.sh"
+      - "_runtime.sh"
+    options:
+      labels:
+        redis-topologies/scripts: group
+  - name: single-scripts-1
+    files:
+      - "_agent.1"
+    options:
+      labels:
+        redis-topologies/scripts: single
+  - name: pair-scripts-1
+    files:
+      - "_agent.1"
+    options:
+      labels:
+        redis-topologies/scripts: pair
+  - name: watched-scripts-1
+    files:
+      - "_agent.1"
+    options:
+      labels:
+        redis-topologies/scripts: watched
+  - name: cluster-scripts-1
+    files:
+      - "_agent.1"
+    options:
+      labels:
+        redis-topologies/scripts: cluster
+  - name: group-scripts-1
+    files:
+      - "_agent.1"
     options:
       labels:
         redis-topologies/scripts: group
 secretGenerator:
+  - name: single-secrets
+    envs:
+      - single.env
   - name: pair-secrets
     envs:
       - pair.env

@@ -117,9 +117,10 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,agent
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime,agent,agent-tmp
       labels:
         app.kubernetes.io/name: pair
+        redis-topologies.protocol: "1"
     spec:
       affinity:
         podAntiAffinity:
@@ -154,6 +155,11 @@ spec:
                 secretKeyRef:
                   name: pair-secrets
                   key: PAIR_PASSWORD
+            - name: PEER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: pair-secrets
+                  key: PAIR_NODE_SECRET
             - name: AGENT_DIRECTORY
               value: /agent
           image: redis:8.6
@@ -205,12 +211,16 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent
               mountPath: /agent
         - name: agent
           command:
             - /bin/sh
-            - /topology/_agent.sh
+            - /topology/pair.sh
+            - kubernetes
           env:
             - name: NODE
               valueFrom:
@@ -222,11 +232,11 @@ spec:
               value: pair
             - name: PRIMARY_SERVICE
               value: pair-primary
-          image: curlimages/curl:8.16.0
+          image: redis:8.6
           resources:
             requests:
               cpu: "10m"
-              memory: "16Mi"
+              memory: "48Mi"
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -238,10 +248,36 @@ spec:
               mountPath: /agent
             - name: topology
               mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent-account
               mountPath: /var/run/secrets/agent
               readOnly: true
+            - name: agent-tmp
+              mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -261,10 +297,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: pair-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: pair-scripts
+              - configMap:
+                  name: pair-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: pair.sh.1
+        - name: runtime
           emptyDir: {}
         - name: agent-account
           projected:
@@ -283,6 +328,8 @@ spec:
                         fieldPath: metadata.namespace
                       path: namespace
         - name: agent
+          emptyDir: {}
+        - name: agent-tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

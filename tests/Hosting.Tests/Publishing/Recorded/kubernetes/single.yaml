@@ -53,9 +53,10 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime
       labels:
         app.kubernetes.io/name: single
+        redis-topologies.protocol: "1"
     spec:
       affinity:
         podAntiAffinity:
@@ -85,6 +86,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: PEER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: single-secrets
+                  key: SINGLE_NODE_SECRET
           image: valkey/valkey:9.1
           livenessProbe:
             exec:
@@ -132,7 +138,31 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -151,10 +181,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: single-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: single-scripts
+              - configMap:
+                  name: single-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: single.sh.1
+        - name: runtime
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

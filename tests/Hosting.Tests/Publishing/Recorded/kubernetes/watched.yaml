@@ -131,9 +131,10 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,agent
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime,agent,agent-tmp
       labels:
         app.kubernetes.io/name: watched
+        redis-topologies.protocol: "1"
     spec:
       affinity:
         podAntiAffinity:
@@ -168,6 +169,11 @@ spec:
                 secretKeyRef:
                   name: watched-secrets
                   key: WATCHED_PASSWORD
+            - name: PEER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: watched-secrets
+                  key: WATCHED_NODE_SECRET
             - name: AGENT_DIRECTORY
               value: /agent
           image: redis:8.6
@@ -219,12 +225,16 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent
               mountPath: /agent
         - name: agent
           command:
             - /bin/sh
-            - /topology/_agent.sh
+            - /topology/watched.sh
+            - kubernetes
           env:
             - name: NODE
               valueFrom:
@@ -238,11 +248,11 @@ spec:
               value: watched-sentinel
             - name: PRIMARY_SERVICE
               value: watched-primary
-          image: curlimages/curl:8.16.0
+          image: redis:8.6
           resources:
             requests:
               cpu: "10m"
-              memory: "16Mi"
+              memory: "48Mi"
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -254,10 +264,36 @@ spec:
               mountPath: /agent
             - name: topology
               mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent-account
               mountPath: /var/run/secrets/agent
               readOnly: true
+            - name: agent-tmp
+              mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -277,10 +313,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: watched-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: watched-scripts
+              - configMap:
+                  name: watched-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: watched.sh.1
+        - name: runtime
           emptyDir: {}
         - name: agent-account
           projected:
@@ -299,6 +344,8 @@ spec:
                         fieldPath: metadata.namespace
                       path: namespace
         - name: agent
+          emptyDir: {}
+        - name: agent-tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:
@@ -391,9 +438,10 @@ spec:
   template:
     metadata:
       annotations:
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,agent
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp,runtime,agent,agent-tmp
       labels:
         app.kubernetes.io/name: watched-sentinel
+        redis-topologies.protocol: "1"
     spec:
       affinity:
         podAntiAffinity:
@@ -428,6 +476,11 @@ spec:
                 secretKeyRef:
                   name: watched-secrets
                   key: WATCHED_PASSWORD
+            - name: PEER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: watched-secrets
+                  key: WATCHED_NODE_SECRET
             - name: AGENT_DIRECTORY
               value: /agent
           image: redis:8.6
@@ -479,12 +532,16 @@ spec:
               mountPath: /topology
             - name: tmp
               mountPath: /tmp
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent
               mountPath: /agent
         - name: agent
           command:
             - /bin/sh
-            - /topology/_agent.sh
+            - /topology/watched-sentinel.sh
+            - kubernetes
           env:
             - name: NODE
               valueFrom:
@@ -496,11 +553,11 @@ spec:
               value: watched
             - name: SENTINEL_GROUP
               value: watched-sentinel
-          image: curlimages/curl:8.16.0
+          image: redis:8.6
           resources:
             requests:
               cpu: "10m"
-              memory: "16Mi"
+              memory: "48Mi"
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -512,10 +569,36 @@ spec:
               mountPath: /agent
             - name: topology
               mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
+              readOnly: true
             - name: agent-account
               mountPath: /var/run/secrets/agent
               readOnly: true
+            - name: agent-tmp
+              mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: runtime
+          command:
+            - /bin/sh
+            - /topology/_runtime.sh
+          image: mcr.microsoft.com/dotnet/runtime:10.0
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: topology
+              mountPath: /topology
+            - name: runtime
+              mountPath: /node-runtime
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch
@@ -535,10 +618,19 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
       volumes:
-        - name: topology
-          configMap:
-            name: watched-sentinel-scripts
         - name: tmp
+          emptyDir: {}
+        - name: topology
+          projected:
+            sources:
+              - configMap:
+                  name: watched-sentinel-scripts
+              - configMap:
+                  name: watched-scripts-1
+                  items:
+                    - key: "_agent.1"
+                      path: watched-sentinel.sh.1
+        - name: runtime
           emptyDir: {}
         - name: agent-account
           projected:
@@ -557,6 +649,8 @@ spec:
                         fieldPath: metadata.namespace
                       path: namespace
         - name: agent
+          emptyDir: {}
+        - name: agent-tmp
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

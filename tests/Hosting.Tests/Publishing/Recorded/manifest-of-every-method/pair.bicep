@@ -24,66 +24,58 @@ resource files 'Microsoft.Storage/storageAccounts/fileServices@2024-01-01' exist
   name: 'default'
 }
 
+var nodeMounts = [
+  { volumeName: 'data', mountPath: '/data' }
+  { volumeName: 'topology', mountPath: '/topology' }
+  { volumeName: 'runtime', mountPath: '/node-runtime' }
+]
+
 var pair_nodes = ['pair-1', 'pair-2']
 var pair_script = '''
-#!/bin/sh
-# Starts a node of pair, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave|promote].
-# shellcheck disable=SC2034,SC2317,SC2329
-# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
-line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
-
-nodes='pair-1 pair-2'
-servers='pair-1 pair-2'
-sentinels=''
-masters='1'
-port='6379'
-server='redis-server'
-arguments=''
-server_port='6379'
-idle_port='6379'
-sentinel_port='26379'
-availability_seconds=''
-user_passwords=''
-
-# <source node.sh>
-
-# <source secrets.sh>
-
-# <source rotation.sh>
-
-# <source revisions.sh>
-
-# <source lifecycle.sh>
-
-settings() {
-  cat <<END
-# Written at every start of the node.
-port 6379
-bind * -::*
-protected-mode no
-dir /data
-requirepass "$password"
-save 300 1
-appendonly yes
-masterauth "$password"
-replica-serve-stale-data yes
-repl-diskless-sync-delay 0
-replica-announce-ip $announced_host
-replica-announce-port 6379
-replicaof $(initial_master) 6379
-maxmemory 100mb
-END
-}
-
-# <source records.sh>
-
-# <source replication.sh>
-
-run "$@"
+# <source launcher.sh>
+#settings {
+#settings   "Kind": "Replication",
+#settings   "Topology": "pair",
+#settings   "Shape": {
+#settings     "Servers": 2,
+#settings     "Sentinels": 0,
+#settings     "ReplicasPerShard": 0
+#settings   },
+#settings   "Command": [
+#settings     "redis-server"
+#settings   ],
+#settings   "Port": 6379,
+#settings   "BusPort": 0,
+#settings   "UsesTls": false,
+#settings   "PeerTlsPort": 0,
+#settings   "IsRaftNode": false,
+#settings   "Configuration": [
+#settings     "port 6379",
+#settings     "bind * -::*",
+#settings     "protected-mode no",
+#settings     "dir /data",
+#settings     "save 300 1",
+#settings     "appendonly yes",
+#settings     "replica-serve-stale-data yes",
+#settings     "repl-diskless-sync-delay 0"
+#settings   ],
+#settings   "UserConfiguration": [
+#settings     "maxmemory 100mb"
+#settings   ],
+#settings   "Users": [],
+#settings   "ServiceName": "",
+#settings   "DetectionTime": "00:00:05",
+#settings   "FailoverTimeout": "00:00:30",
+#settings   "AvailabilityAfter": null,
+#settings   "PasswordOverlap": "00:30:00",
+#settings   "ConnectsByName": true,
+#settings   "Launcher": "sh /topology/pair.sh"
+#settings }
+#agent-hash <omitted>
 '''
 var pair_secrets = [
   { name: 'redis-password', value: stored['own-password'] }
+  { name: 'peer-secret', value: stored['pair-node-secret'] }
   { name: 'script', value: pair_script }
 ]
 
@@ -113,7 +105,7 @@ resource pair_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' =
   ]
 }]
 
-// Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
+// Azure doesn't always wait for a revision to be ready before the next batch, so the agent also makes the nodes take turns.
 @batchSize(1)
 resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in pair_nodes: {
   name: node
@@ -122,12 +114,15 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
     environmentId: environment.id
     configuration: {
       activeRevisionsMode: 'Single'
-      secrets: pair_secrets
+      secrets: concat(pair_secrets, agentFiles)
       ingress: {
         external: false
         transport: 'tcp'
         targetPort: 6379
         exposedPort: 6379
+        additionalPortMappings: [
+          { external: false, targetPort: 6390, exposedPort: 6390 }
+        ]
       }
     }
     template: {
@@ -136,12 +131,12 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
       scale: { minReplicas: 1, maxReplicas: 1 }
       initContainers: [
         {
-          // A new share is owned by root, so change its owner to the server's user.
-          name: 'owner'
-          image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
-          command: ['/bin/chown', '999:999', '/data']
+          // A new share is owned by root, so change its owner to the server's user. Then copy the runtime for the agent.
+          name: 'runtime'
+          image: 'mcr.microsoft.com/dotnet/runtime:10.0'
+          command: ['/bin/sh', '-c', 'chown 999:999 /data && exec /bin/sh /topology/_runtime.sh']
           resources: { cpu: json('0.25'), memory: '0.5Gi' }
-          volumeMounts: [{ volumeName: 'data', mountPath: '/data' }]
+          volumeMounts: nodeMounts
         }
       ]
       containers: [
@@ -153,20 +148,36 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
             { name: 'NODE', value: node }
             { name: 'SECRETS_DIGEST', value: guid(stored['redisenvironment-salt'], string(pair_secrets)) }
             { name: 'REDIS_PASSWORD', secretRef: 'redis-password' }
+            { name: 'PEER_SECRET', secretRef: 'peer-secret' }
           ]
           resources: { cpu: json('0.5'), memory: '1Gi' }
           // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
           // traffic from its peers, and so can't catch up, until then.
           probes: [{ type: 'Readiness', tcpSocket: { port: 6379 }, periodSeconds: 5, failureThreshold: 48 }]
-          volumeMounts: [
-            { volumeName: 'data', mountPath: '/data' }
-            { volumeName: 'topology', mountPath: '/topology' }
-          ]
+          volumeMounts: nodeMounts
         }
       ]
       volumes: [
         { name: 'data', storageType: 'NfsAzureFile', storageName: node }
-        { name: 'topology', storageType: 'Secret', secrets: [{ secretRef: 'script', path: 'pair.sh' }] }
+        { name: 'runtime', storageType: 'EmptyDir' }
+        {
+          name: 'topology'
+          storageType: 'Secret'
+          secrets: [
+            { secretRef: 'runtime-script', path: '_runtime.sh' }
+            { secretRef: 'script', path: 'pair.sh' }
+            { secretRef: 'script-1', path: 'pair.sh.1' }
+            { secretRef: 'script-2', path: 'pair.sh.2' }
+            { secretRef: 'script-3', path: 'pair.sh.3' }
+            { secretRef: 'script-4', path: 'pair.sh.4' }
+            { secretRef: 'script-5', path: 'pair.sh.5' }
+            { secretRef: 'script-6', path: 'pair.sh.6' }
+            { secretRef: 'script-7', path: 'pair.sh.7' }
+            { secretRef: 'script-8', path: 'pair.sh.8' }
+            { secretRef: 'script-9', path: 'pair.sh.9' }
+            { secretRef: 'script-10', path: 'pair.sh.10' }
+          ]
+        }
       ]
     }
   }
@@ -174,3 +185,20 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
     pair_storages[index]
   ]
 }]
+
+// These secrets are too long for the digest. Each node's script contains a hash of the agent instead.
+var agentFiles = [
+  { name: 'runtime-script', value: '''
+# <source runtime.sh>
+''' }
+  { name: 'script-1', value: '#agent <omitted>\n' }
+  { name: 'script-2', value: '#agent <omitted>\n' }
+  { name: 'script-3', value: '#agent <omitted>\n' }
+  { name: 'script-4', value: '#agent <omitted>\n' }
+  { name: 'script-5', value: '#agent <omitted>\n' }
+  { name: 'script-6', value: '#agent <omitted>\n' }
+  { name: 'script-7', value: '#agent <omitted>\n' }
+  { name: 'script-8', value: '#agent <omitted>\n' }
+  { name: 'script-9', value: '#agent <omitted>\n' }
+  { name: 'script-10', value: '#agent <omitted>\n' }
+]

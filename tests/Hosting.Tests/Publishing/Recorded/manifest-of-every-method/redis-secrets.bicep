@@ -5,6 +5,10 @@ param orders_value string
 @secure()
 param own_password_value string
 @secure()
+param pair_node_secret_initial_value string
+@secure()
+param pair_node_secret_value string
+@secure()
 param redisenvironment_salt_value string
 @secure()
 param redisstore_force_value string
@@ -39,6 +43,14 @@ var inputs = [
     remedy: 'Set it to the secret own-password of the job redis-secrets, or choose a new value.'
   }
   {
+    name: 'pair-node-secret'
+    variable: 'AZURE_PAIR_NODE_SECRET'
+    value: pair_node_secret_value
+    initial: pair_node_secret_initial_value
+    length: 22
+    remedy: 'Remove the variable and run azd env config unset infra.parameters.pair_node_secret, or choose a new value.'
+  }
+  {
     name: 'token'
     variable: 'AZURE_TOKEN'
     value: token_value
@@ -54,6 +66,7 @@ resource pair_node 'Microsoft.App/containerApps@2025-07-01' existing = if (conta
 
 var pair_names = {
   'redis-password': 'own-password'
+  'peer-secret': 'pair-node-secret'
 }
 var pair_secrets = contains(earlierNodes, 'pair-1')
   ? map(pair_node!.listSecrets().value, secret => { name: pair_names[?secret.name] ?? '', value: secret.value })

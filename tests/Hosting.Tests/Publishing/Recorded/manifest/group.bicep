@@ -24,62 +24,56 @@ resource files 'Microsoft.Storage/storageAccounts/fileServices@2024-01-01' exist
   name: 'default'
 }
 
+var nodeMounts = [
+  { volumeName: 'data', mountPath: '/data' }
+  { volumeName: 'topology', mountPath: '/topology' }
+  { volumeName: 'runtime', mountPath: '/node-runtime' }
+]
+
 var group_nodes = ['group-1', 'group-2', 'group-3']
 var group_script = '''
-#!/bin/sh
-# Starts a node of group, then forms and repairs the topology. Usage: sh FILE [start|ready|alive|leave].
-# shellcheck disable=SC2034,SC2317,SC2329
-# If this file was saved with CRLF line endings, line_end contains a CR, and the script reruns itself with the CRs removed.
-line_end=
-[ -z "$line_end" ] || exec sh -c "$(tr -d '\r' <"$0")" "$0" "$@" # This comment absorbs the CR on this line.
-
-nodes='group-1 group-2 group-3'
-servers='group-1 group-2 group-3'
-sentinels=''
-masters='1'
-port='6379'
-server='/app/RaftNode'
-arguments=''
-server_port='6379'
-idle_port='6379'
-sentinel_port='26379'
-availability_seconds=''
-user_passwords=''
-
-# <source node.sh>
-
-# <source secrets.sh>
-
-# <source rotation.sh>
-
-# <source revisions.sh>
-
-# <source lifecycle.sh>
-
-settings() {
-  cat <<END
-# Written at every start of the node.
-port 6379
-bind * -::*
-protected-mode no
-dir /data
-requirepass "$password"
-raft.enabled yes
-raft.port 16379
-raft.addr $announced_host:16379
-raft.client-addr $announced_host:6379
-cluster-service-name group
-raft.secret "$peer_secret"
-http-bind * -::*
-http-port 9180
-END
-}
-
-# <source raftnode.sh>
-
-# <source raft.sh>
-
-run "$@"
+# <source launcher.sh>
+#settings {
+#settings   "Kind": "Raft",
+#settings   "Topology": "group",
+#settings   "Shape": {
+#settings     "Servers": 3,
+#settings     "Sentinels": 0,
+#settings     "ReplicasPerShard": 0
+#settings   },
+#settings   "Command": [
+#settings     "/app/RaftNode"
+#settings   ],
+#settings   "Port": 6379,
+#settings   "BusPort": 16379,
+#settings   "UsesTls": false,
+#settings   "PeerTlsPort": 0,
+#settings   "IsRaftNode": true,
+#settings   "Configuration": [
+#settings     "port 6379",
+#settings     "bind * -::*",
+#settings     "protected-mode no",
+#settings     "dir /data",
+#settings     "raft.enabled yes",
+#settings     "raft.port 16379",
+#settings     "raft.addr @host@:16379",
+#settings     "raft.client-addr @host@:6379",
+#settings     "cluster-service-name group",
+#settings     "raft.secret @secret@",
+#settings     "http-bind * -::*",
+#settings     "http-port 9180"
+#settings   ],
+#settings   "UserConfiguration": [],
+#settings   "Users": [],
+#settings   "ServiceName": "group",
+#settings   "DetectionTime": "00:00:05",
+#settings   "FailoverTimeout": "00:00:30",
+#settings   "AvailabilityAfter": null,
+#settings   "PasswordOverlap": "00:30:00",
+#settings   "ConnectsByName": true,
+#settings   "Launcher": "sh /topology/group.sh"
+#settings }
+#agent-hash <omitted>
 '''
 var group_secrets = [
   { name: 'redis-password', value: stored['group-password'] }
@@ -113,7 +107,7 @@ resource group_storages 'Microsoft.App/managedEnvironments/storages@2025-07-01' 
   ]
 }]
 
-// Azure doesn't always wait for a revision to be ready before the next batch, so the script also makes the nodes take turns.
+// Azure doesn't always wait for a revision to be ready before the next batch, so the agent also makes the nodes take turns.
 @batchSize(1)
 resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index) in group_nodes: {
   name: node
@@ -122,13 +116,16 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
     environmentId: environment.id
     configuration: {
       activeRevisionsMode: 'Single'
-      secrets: group_secrets
+      secrets: concat(group_secrets, agentFiles)
       ingress: {
         external: false
         transport: 'tcp'
         targetPort: 6379
         exposedPort: 6379
-        additionalPortMappings: [{ external: false, targetPort: 16379, exposedPort: 16379 }]
+        additionalPortMappings: [
+          { external: false, targetPort: 16379, exposedPort: 16379 }
+          { external: false, targetPort: 6390, exposedPort: 6390 }
+        ]
       }
     }
     template: {
@@ -137,12 +134,12 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
       scale: { minReplicas: 1, maxReplicas: 1 }
       initContainers: [
         {
-          // A new share is owned by root, so change its owner to the server's user.
-          name: 'owner'
-          image: 'mcr.microsoft.com/azurelinux/base/core:3.0'
-          command: ['/bin/chown', '999:999', '/data']
+          // A new share is owned by root, so change its owner to the server's user. Then copy the runtime for the agent.
+          name: 'runtime'
+          image: 'mcr.microsoft.com/dotnet/runtime:10.0'
+          command: ['/bin/sh', '-c', 'chown 999:999 /data && exec /bin/sh /topology/_runtime.sh']
           resources: { cpu: json('0.25'), memory: '0.5Gi' }
-          volumeMounts: [{ volumeName: 'data', mountPath: '/data' }]
+          volumeMounts: nodeMounts
         }
       ]
       containers: [
@@ -161,15 +158,30 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
           // Azure stops the old revision once this probe passes. It can't check more than the port, because a node gets no
           // traffic from its peers, and so can't catch up, until then.
           probes: [{ type: 'Readiness', tcpSocket: { port: 6379 }, periodSeconds: 5, failureThreshold: 48 }]
-          volumeMounts: [
-            { volumeName: 'data', mountPath: '/data' }
-            { volumeName: 'topology', mountPath: '/topology' }
-          ]
+          volumeMounts: nodeMounts
         }
       ]
       volumes: [
         { name: 'data', storageType: 'NfsAzureFile', storageName: node }
-        { name: 'topology', storageType: 'Secret', secrets: [{ secretRef: 'script', path: 'group.sh' }] }
+        { name: 'runtime', storageType: 'EmptyDir' }
+        {
+          name: 'topology'
+          storageType: 'Secret'
+          secrets: [
+            { secretRef: 'runtime-script', path: '_runtime.sh' }
+            { secretRef: 'script', path: 'group.sh' }
+            { secretRef: 'script-1', path: 'group.sh.1' }
+            { secretRef: 'script-2', path: 'group.sh.2' }
+            { secretRef: 'script-3', path: 'group.sh.3' }
+            { secretRef: 'script-4', path: 'group.sh.4' }
+            { secretRef: 'script-5', path: 'group.sh.5' }
+            { secretRef: 'script-6', path: 'group.sh.6' }
+            { secretRef: 'script-7', path: 'group.sh.7' }
+            { secretRef: 'script-8', path: 'group.sh.8' }
+            { secretRef: 'script-9', path: 'group.sh.9' }
+            { secretRef: 'script-10', path: 'group.sh.10' }
+          ]
+        }
       ]
     }
   }
@@ -177,3 +189,20 @@ resource group_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index
     group_storages[index]
   ]
 }]
+
+// These secrets are too long for the digest. Each node's script contains a hash of the agent instead.
+var agentFiles = [
+  { name: 'runtime-script', value: '''
+# <source runtime.sh>
+''' }
+  { name: 'script-1', value: '#agent <omitted>\n' }
+  { name: 'script-2', value: '#agent <omitted>\n' }
+  { name: 'script-3', value: '#agent <omitted>\n' }
+  { name: 'script-4', value: '#agent <omitted>\n' }
+  { name: 'script-5', value: '#agent <omitted>\n' }
+  { name: 'script-6', value: '#agent <omitted>\n' }
+  { name: 'script-7', value: '#agent <omitted>\n' }
+  { name: 'script-8', value: '#agent <omitted>\n' }
+  { name: 'script-9', value: '#agent <omitted>\n' }
+  { name: 'script-10', value: '#agent <omitted>\n' }
+]

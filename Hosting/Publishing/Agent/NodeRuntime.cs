@@ -1,0 +1,40 @@
+using RedisTopologies.Hosting.Model.Configuration;
+
+namespace RedisTopologies.Hosting.Publishing.Agent;
+
+/// <summary>Describes the container that copies the .NET runtime to a volume for the nodes' agents. See <c>runtime.sh</c>.</summary>
+internal static class NodeRuntime
+{
+    public const string DefaultImage = "mcr.microsoft.com/dotnet/runtime:10.0";
+
+    /// <summary>The path at which the runtime container and the nodes mount the volume.</summary>
+    public const string Directory = "/node-runtime";
+
+    /// <summary>The name of the published script. The underscore keeps it from matching the script of a topology.</summary>
+    public const string ScriptFile = "_runtime.sh";
+
+    /// <summary>The argument that keeps the script running after it has copied the runtime.</summary>
+    public const string Stay = "stay";
+
+    /// <summary>The file that the script creates in its own container when it has finished, if it keeps running.</summary>
+    public const string MarkerFile = "/tmp/runtime-copied";
+
+    public static string Script => EmbeddedFile.Read("runtime.sh");
+
+    /// <summary>Returns the runtime image. Warns if it's the default although the nodes' image comes from the user's registry.</summary>
+    public static string GetImage(string? configured, RedisTopologyResource topology, PublicationLog log)
+    {
+        if (configured is null && FindRegistry(topology.Settings.PublishedImage) is { } registry)
+        {
+            log.Warn(
+                topology.Name,
+                $"The nodes' image is in {registry}, but they also need {DefaultImage}. If the target can't pull that image, copy it to "
+                + $"your registry. Set Workloads:Defaults:{nameof(WorkloadOptions.RuntimeImage)} to the image to use.");
+        }
+
+        return configured ?? DefaultImage;
+    }
+
+    private static string? FindRegistry(ContainerImage image) =>
+        image.Name.Split('/') is [var host, _, ..] && host.AsSpan().ContainsAny('.', ':') && host != "docker.io" ? host : null;
+}

@@ -1,0 +1,66 @@
+using k8s.Models;
+using RedisTopologies.Hosting.Publishing.Agent;
+using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
+
+namespace RedisTopologies.Hosting.Publishing.Kubernetes;
+
+/// <summary>Gives a node's pod the launcher, the agent and the .NET runtime that the agent needs.</summary>
+internal static class RuntimeObjects
+{
+    private const string Name = "runtime";
+
+    /// <summary>
+    /// The maximum length of a part of the agent. A client-side <c>kubectl apply</c> copies each object to an annotation, which holds
+    /// 256 KiB.
+    /// </summary>
+    private const int MaxPartLength = 240_000;
+
+    public static void AddTo(NodeWorkload workload, PublicationLog log)
+    {
+        var group = workload.Group;
+        workload.Scripts.Add(group.ScriptFile, NodeLauncher.WriteHead(NodePlatform.Kubernetes.Apply(group.Settings)));
+        workload.Scripts.Add(NodeRuntime.ScriptFile, NodeRuntime.Script);
+        workload.StatefulSet.Spec.Template.Metadata.Labels.Add(NodeLauncher.ProtocolLabel, NodeLauncher.Protocol);
+        workload.Pod.Volumes.Add(CreateScriptVolume(workload.Topology, group));
+        workload.Server.VolumeMounts.Add(CreateMount());
+        var container = new V1Container
+        {
+            Name = Name,
+            Image = NodeRuntime.GetImage(workload.Options.RuntimeImage, workload.Topology.Topology, log),
+            Command = ["/bin/sh", $"{NodeGroup.ScriptDirectory}/{NodeRuntime.ScriptFile}"],
+            // An init container doesn't run at the same time as the server, so this adds nothing to the pod's requests.
+            Resources = workload.Server.Resources,
+            SecurityContext = CreateRestrictedContext(),
+            VolumeMounts = [new() { Name = NodeObjects.ScriptVolume, MountPath = NodeGroup.ScriptDirectory }],
+        };
+        MountEmptyDirectory(workload.Pod, container, Name, NodeRuntime.Directory);
+        workload.Pod.InitContainers = [container];
+    }
+
+    public static V1VolumeMount CreateMount() => new() { Name = Name, MountPath = NodeRuntime.Directory, ReadOnlyProperty = true };
+
+    /// <summary>Returns the parts of the agent. Each has a ConfigMap that the topology's groups share, and a file that all share.</summary>
+    public static IEnumerable<(string ConfigMap, string File, string Text)> GetParts(TopologyDeployment topology) =>
+        NodeLauncher.WriteAgent(NodeLauncher.CountParts(MaxPartLength)).Select((text, index) =>
+            ($"{NodeObjects.GetConfigMap(topology.Groups[0])}-{index + 1}", NodeLauncher.GetPartFile("_agent", index), text));
+
+    private static V1Volume CreateScriptVolume(TopologyDeployment topology, NodeGroup group) => new()
+    {
+        Name = NodeObjects.ScriptVolume,
+        Projected = new()
+        {
+            Sources =
+            [
+                new() { ConfigMap = new() { Name = NodeObjects.GetConfigMap(group) } },
+                .. GetParts(topology).Select((part, index) => new V1VolumeProjection
+                {
+                    ConfigMap = new()
+                    {
+                        Name = part.ConfigMap,
+                        Items = [new() { Key = part.File, Path = NodeLauncher.GetPartFile(group.ScriptFile, index) }],
+                    },
+                }),
+            ],
+        },
+    };
+}

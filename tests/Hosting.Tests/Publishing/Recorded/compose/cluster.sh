@@ -1,0 +1,56 @@
+# <source launcher.sh>
+#settings {
+#settings   "Kind": "Cluster",
+#settings   "Topology": "cluster",
+#settings   "Shape": null,
+#settings   "Command": [
+#settings     "redis-server"
+#settings   ],
+#settings   "Port": 6379,
+#settings   "BusPort": 16379,
+#settings   "UsesTls": false,
+#settings   "PeerTlsPort": 6380,
+#settings   "IsRaftNode": false,
+#settings   "Configuration": [
+#settings     "port 6379",
+#settings     "tls-port 6380",
+#settings     "tls-cert-file /tmp/tls/server.pem",
+#settings     "tls-key-file /tmp/tls/server.pem",
+#settings     "tls-client-cert-file /tmp/tls/peer.pem",
+#settings     "tls-client-key-file /tmp/tls/peer.pem",
+#settings     "tls-ca-cert-file /tmp/tls/authority.pem",
+#settings     "tls-auth-clients no",
+#settings     "tls-replication no",
+#settings     "tls-cluster yes",
+#settings     "bind * -::*",
+#settings     "protected-mode no",
+#settings     "dir /data",
+#settings     "save \u0022\u0022",
+#settings     "appendonly yes",
+#settings     "replica-serve-stale-data yes",
+#settings     "repl-diskless-sync-delay 0",
+#settings     "cluster-enabled yes",
+#settings     "cluster-config-file nodes.conf",
+#settings     "cluster-node-timeout 5000",
+#settings     "cluster-port 16379",
+#settings     "cluster-announce-ip @address@",
+#settings     "cluster-announce-port 6379",
+#settings     "cluster-announce-bus-port 16379",
+#settings     "cluster-require-full-coverage no",
+#settings     "cluster-allow-reads-when-down yes",
+#settings     "cluster-announce-tls-port 6380",
+#settings     "cluster-announce-hostname @host@",
+#settings     "cluster-allow-replica-migration no"
+#settings   ],
+#settings   "UserConfiguration": [],
+#settings   "Users": [],
+#settings   "ServiceName": "",
+#settings   "DetectionTime": "00:00:05",
+#settings   "FailoverTimeout": "00:00:30",
+#settings   "AvailabilityAfter": null,
+#settings   "PasswordOverlap": "00:00:10",
+#settings   "ConnectsByName": false,
+#settings   "Launcher": "sh /topology/cluster.sh"
+#settings }
+#agent-hash <omitted>
+#agent <omitted>

@@ -1,1 +1,0 @@
-# <source agent.sh>
