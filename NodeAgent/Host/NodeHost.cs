@@ -122,7 +122,7 @@ internal sealed class NodeHost : INodeHost
         _server.Client.SendAsync(commands, timeout);
 
     public Task<IReadOnlyList<RespValue>?> SendAsync(RedisEndpoint server, IReadOnlyList<RedisCommand> commands, TimeSpan timeout) =>
-        _core.RunAsync(() => _server.Client.SendAsync(server, commands, timeout));
+        _core.RunAsync(() => _server.Client.SendAsync(Localize(server), commands, timeout));
 
     public Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout) => _peers.AskAsync(node, request, timeout);
 
@@ -144,6 +144,9 @@ internal sealed class NodeHost : INodeHost
     }
 
     public void Log(string message) => Output.WriteLine($"{Name}: {message}");
+
+    /// <summary>Uses loopback for this node's server, because its name needs DNS and can lead to another revision.</summary>
+    private RedisEndpoint Localize(RedisEndpoint server) => server.Host == Address.Host ? new("127.0.0.1", server.Port) : server;
 
     private void SetAddress(IPAddress address)
     {

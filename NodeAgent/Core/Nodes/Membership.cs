@@ -1,4 +1,3 @@
-using System.Globalization;
 using NodeAgent.Core.Settings;
 
 namespace NodeAgent.Core.Nodes;
@@ -44,7 +43,7 @@ internal sealed class Membership(Node node)
             return;
         }
 
-        _saved = Parse(Files.Read(ShapeFile));
+        _saved = TopologyShape.Parse(Files.Read(ShapeFile));
         while (!node.HasEnded)
         {
             Refresh();
@@ -114,14 +113,6 @@ internal sealed class Membership(Node node)
         node.IsRemoved = false;
         node.Host.Log($"starting empty, because this node was removed earlier; its old files are in {directory}");
     }
-
-    private static TopologyShape? Parse(string? text) =>
-        text?.Split(' ', StringSplitOptions.TrimEntries).Select(ParseCount).ToArray()
-            is [> 0 and var servers, >= 0 and var sentinels, >= 0 and var replicas]
-            ? new(servers, sentinels, replicas)
-            : null;
-
-    private static int ParseCount(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : -1;
 
     private async Task SaveShapeAsync()
     {

@@ -88,9 +88,7 @@ internal sealed class Passwords(Node node, ServerRunner server)
     {
         if (node.Settings.Kind == NodeKind.Raft)
         {
-            var quoted = node.Host.Password?.Replace("\\", "\\\\", StringComparison.Ordinal)
-                .Replace("\"", "\\\"", StringComparison.Ordinal);
-            return quoted is null ? [] : [$"requirepass \"{quoted}\""];
+            return node.Host.Password is { } password ? [$"requirepass {ServerSettings.Quote(password)}"] : [];
         }
 
         (_applied, _isInDoubt) = (Accepted, false);

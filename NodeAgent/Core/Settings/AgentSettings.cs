@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace NodeAgent.Core.Settings;
 
 /// <summary>Specifies what a node does in its topology.</summary>
@@ -93,6 +95,14 @@ internal sealed record AgentUser(string Name, string Rules, string PasswordVaria
 /// <param name="ReplicasPerShard">The number of replicas of each primary in a cluster; otherwise, 0.</param>
 internal sealed record TopologyShape(int Servers, int Sentinels, int ReplicasPerShard)
 {
+    /// <summary>Parses the contents of a shape file. Returns null if they're invalid.</summary>
+    public static TopologyShape? Parse(string? text) =>
+        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(word => ushort.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : -1).ToArray()
+            is [>= 0 and var servers, >= 0 and var sentinels, >= 0 and var replicas]
+            ? new(servers, sentinels, replicas)
+            : null;
+
     /// <summary>Returns the contents of a shape file.</summary>
     public override string ToString() => $"{Servers} {Sentinels} {ReplicasPerShard}";
 }

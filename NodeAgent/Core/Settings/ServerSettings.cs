@@ -8,6 +8,10 @@ internal sealed class ServerSettings(AgentSettings settings)
 {
     private readonly string[][] _lines = [.. settings.Configuration.Concat(settings.UserConfiguration).Select(Split)];
 
+    /// <summary>Returns a value as one argument of a configuration line.</summary>
+    public static string Quote(string value) =>
+        $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+
     /// <summary>Returns the arguments of each line that has one of these names, in order.</summary>
     public IEnumerable<string[]> GetAll(params string[] names) =>
         _lines.Where(line => line.Length > 1 && names.Contains(line[0], StringComparer.OrdinalIgnoreCase)).Select(line => line[1..]);

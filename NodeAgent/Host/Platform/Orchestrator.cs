@@ -1,4 +1,3 @@
-using System.Globalization;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
 using NodeAgent.Host.Common;
@@ -47,7 +46,8 @@ internal sealed class Orchestrator
 
         if (fixedShape is null && environment("NODE_SHAPE") is { Length: > 0 } text)
         {
-            var shape = Parse(text) ?? throw new StartException("NODE_SHAPE must be three numbers. Publish the topology again.");
+            var shape = TopologyShape.Parse(text)
+                ?? throw new StartException("NODE_SHAPE must be three numbers. Publish the topology again.");
             if (shape != ReadShape() && !SmallFile.TryWriteLine(_shapeFile, shape.ToString()))
             {
                 throw new StartException($"failed to write {_shapeFile}. Check the free space and the permissions of its volume.");
@@ -55,7 +55,7 @@ internal sealed class Orchestrator
         }
     }
 
-    public TopologyShape? ReadShape() => _fixedShape ?? Parse(SmallFile.TryRead(_shapeFile));
+    public TopologyShape? ReadShape() => _fixedShape ?? TopologyShape.Parse(SmallFile.TryRead(_shapeFile));
 
     /// <summary>Returns the time that a node outside the shape can keep running. Only the first call waits.</summary>
     public async Task<TimeSpan> ConfirmStopAsync()
@@ -100,14 +100,6 @@ internal sealed class Orchestrator
             Write(_pod.Primary, "");
             Write(_pod.Heartbeat, "0", isLast: true);
         }
-    }
-
-    private static TopologyShape? Parse(string? text)
-    {
-        var numbers = (text ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return numbers.Length == 3 && Array.TrueForAll(numbers, number => ushort.TryParse(number, NumberStyles.None, null, out _))
-            ? new(int.Parse(numbers[0]), int.Parse(numbers[1]), int.Parse(numbers[2]))
-            : null;
     }
 
     private async Task WaitForSidecarAsync(PodFiles pod)

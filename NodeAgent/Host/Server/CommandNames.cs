@@ -31,7 +31,7 @@ internal sealed class CommandNames
             if (newName is [] && !settings.IsRaftNode && Required.Contains(command))
             {
                 var secretName = secrets.DeriveText($"command {command}");
-                lines[^1] = $"rename-command {ServerConfiguration.Quote(current)} {secretName}";
+                lines[^1] = $"rename-command {ServerSettings.Quote(current)} {secretName}";
                 newName = Encoding.ASCII.GetBytes(secretName);
             }
 

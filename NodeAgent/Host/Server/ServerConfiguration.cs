@@ -15,9 +15,6 @@ internal sealed class ServerConfiguration(AgentSettings settings, NodeSecrets se
     public static string GetPath(string? machine, string? zone) =>
         machine is null ? "/tmp/node.conf" : $"/tmp/placement/{machine}/{zone ?? "-"}/node.conf";
 
-    public static string Quote(string value) =>
-        $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
-
     /// <summary>Returns the text of the file, which ends with the core's lines.</summary>
     public string Render(NodeAddress address, IReadOnlyList<string> coreLines)
     {
@@ -25,10 +22,11 @@ internal sealed class ServerConfiguration(AgentSettings settings, NodeSecrets se
         var generated = settings.Configuration.Select(line => line
             .Replace(AgentSettings.AddressToken, address.Host, StringComparison.Ordinal)
             .Replace(AgentSettings.HostToken, address.Name, StringComparison.Ordinal)
-            .Replace(AgentSettings.SecretToken, Quote(secrets.NodeSecret), StringComparison.Ordinal));
+            .Replace(AgentSettings.SecretToken, ServerSettings.Quote(secrets.NodeSecret), StringComparison.Ordinal));
         return string.Join('\n', [.. generated, .. _users, .. names.UserConfiguration, .. coreLines, ""]);
     }
 
     private static string Define(AgentUser user, string password, NodeKind kind) =>
-        $"user {user.Name} on {(kind == NodeKind.Raft ? Quote($">{password}") : $"#{Credentials.Hash(password)}")} {user.Rules}";
+        $"user {user.Name} on {(kind == NodeKind.Raft ? ServerSettings.Quote($">{password}") : $"#{Credentials.Hash(password)}")} "
+            + user.Rules;
 }
