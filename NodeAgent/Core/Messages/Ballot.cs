@@ -45,7 +45,10 @@ internal sealed record Vote(Ballot Ballot)
 
     public PrimaryView Primary { get; init; }
 
-    /// <summary>Gets the replica that a sentinel has selected in a failover that someone requested, or null.</summary>
+    /// <summary>Gets a value indicating whether the primary's connection was closed, however long ago its last heartbeat was.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>Gets the host of the replica that a sentinel has selected in a requested failover, or null.</summary>
     public string? Selected { get; init; }
 
     /// <summary>Gets a value indicating whether a sentinel directs clients to the sender of the heartbeat.</summary>

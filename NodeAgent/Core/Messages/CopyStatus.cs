@@ -20,10 +20,10 @@ internal enum CopyState
     Unfit,
 }
 
-/// <summary>Specifies whether a former primary still has all the writes that it acknowledged.</summary>
+/// <summary>Specifies whether a copy still has everything that it had before its server restarted.</summary>
 internal enum Integrity
 {
-    /// <summary>The node isn't a former primary, or a restart may have lost some of its writes.</summary>
+    /// <summary>The copy may have lost writes, or has changed since then.</summary>
     Partial,
 
     /// <summary>Its server crashed, but its machine didn't. It lacks only the writes that a slow disk had delayed.</summary>
@@ -39,6 +39,9 @@ internal enum Integrity
 internal sealed record CopyStatus(CopyState State, string? Shard, Position Position, string? Source)
 {
     public Integrity Integrity { get; init; }
+
+    /// <summary>Gets the server's ID in a cluster, or null. A node that has lost its volume has the same name, but a new ID.</summary>
+    public string? ServerId { get; init; }
 
     /// <summary>Gets the epoch in which the node last knew <see cref="Source"/> as the primary. It can exceed the position's.</summary>
     public long SourceEpoch { get; init; }
@@ -80,10 +83,13 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
 /// <param name="Key">A random value from which nodes derive the password for replicating from this primary.</param>
 internal sealed record Term(string Id, string Shard, string Primary, NodeAddress Address, Position Start, string Key)
 {
+    /// <inheritdoc cref="CopyStatus.ServerId"/>
+    public string? ServerId { get; init; }
+
     /// <summary>Gets the position just after the primary's latest write.</summary>
     public Position LastWrite { get; init; }
 
-    /// <summary>Gets a value indicating whether the primary has paused writes, so that <see cref="LastWrite"/> won't change.</summary>
+    /// <summary>Gets a value indicating whether the primary has paused writes to exit, so that <see cref="LastWrite"/> won't change.</summary>
     public bool IsPaused { get; init; }
 
     /// <summary>Gets a value indicating whether a sentinel is about to announce this primary, so that agents shouldn't yet.</summary>

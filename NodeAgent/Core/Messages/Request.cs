@@ -42,7 +42,10 @@ internal sealed record Request(RequestKind Kind, string Sender)
     /// <summary>Gets the newest epoch that the sender of a claim has taken into account.</summary>
     public long Replaces { get; init; }
 
-    /// <summary>Gets the term that a heartbeat renews.</summary>
+    /// <summary>Gets a value indicating whether an operator has ordered the claim, so that every other primary must yield.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>Gets the term that a heartbeat renews, or that a handover ends.</summary>
     public Term? Term { get; init; }
 
     /// <summary>Gets the name and the arguments of an operator's command.</summary>

@@ -1,0 +1,125 @@
+using RedisLib;
+using RedisLib.Administration;
+
+namespace NodeAgent.Core.Nodes;
+
+/// <summary>Specifies how a server stores its data.</summary>
+internal enum StorageFormat
+{
+    None,
+    Rdb,
+    Aof,
+}
+
+/// <summary>Makes a server load the files that it has, and converts them if the configuration asks for another format.</summary>
+/// <remarks>By itself, Redis reads only the configured format. It would start empty, and then overwrite the other files.</remarks>
+internal sealed class Persistence(Node node)
+{
+    /// <summary>The messages with which servers exit if they can't read their files.</summary>
+    private static readonly string[] DamageMessages =
+    [
+        "Bad file format", "Unexpected end of file", "Short read", "Wrong signature", "Wrong RDB checksum", "RDB CRC error",
+        "Invalid AOF manifest", "Error reading the RDB", "Internal error in RDB", "Unknown command '", "Found an empty AOF manifest",
+    ];
+
+    private static readonly RedisCommand Info = RedisCommand.Create("INFO", "persistence");
+
+    private bool _hasRequestedFiles;
+
+    /// <summary>Gets the format that the configuration asks for.</summary>
+    public StorageFormat Configured { get; } = node.ServerSettings.IsOn("appendonly") ? StorageFormat.Aof
+        : node.ServerSettings.Get("save") is null or "" ? StorageFormat.None
+        : StorageFormat.Rdb;
+
+    /// <summary>Gets the format of the files that the server loads when it starts.</summary>
+    public StorageFormat Found { get; private set; }
+
+    /// <summary>Gets the format in which the server keeps its files up to date. It's the configured one after the conversion.</summary>
+    public StorageFormat Current { get; private set; }
+
+    private string Snapshot { get; } = node.ServerSettings.Get("dbfilename") ?? "dump.rdb";
+
+    private string AofDirectory { get; } = node.ServerSettings.Get("appenddirname") ?? "appendonlydir";
+
+    /// <summary>Gets the prefix of the files in <see cref="AofDirectory"/>. Before Redis 7, it's the name of the only file.</summary>
+    private string AofName { get; } = node.ServerSettings.Get("appendfilename") ?? "appendonly.aof";
+
+    private IDataDirectory Files => node.Host.Files;
+
+    /// <summary>Returns whether a server exited because it couldn't read its files.</summary>
+    public static bool IsDamaged(ServerExit exit) =>
+        exit.Code != 0 && DamageMessages.Any(message => exit.Output.Contains(message, StringComparison.Ordinal));
+
+    /// <summary>Finds the files that have the data, and returns the settings that make the server load them.</summary>
+    /// <param name="recorded">The format that the server last used, or null if that isn't known.</param>
+    public Task<IReadOnlyList<string>> PrepareAsync(StorageFormat? recorded)
+    {
+        var (aof, rdb) = (GetAofTime(), Files.GetWriteTime(Snapshot));
+        var isAofCurrent = recorded switch
+        {
+            StorageFormat.Aof => true,
+            StorageFormat.Rdb => rdb is null,
+            StorageFormat.None => Configured == StorageFormat.Aof,
+            _ => Configured == StorageFormat.Aof || rdb is null || aof > rdb,
+        };
+        Found = aof is not null && isAofCurrent ? StorageFormat.Aof : rdb is null ? StorageFormat.None : StorageFormat.Rdb;
+        var needsConversion = Found != StorageFormat.None && (Found == StorageFormat.Aof) != (Configured == StorageFormat.Aof);
+        Current = needsConversion ? Found : Configured;
+        if (needsConversion)
+        {
+            node.Host.Log($"loading the {(Found == StorageFormat.Aof ? "AOF" : "snapshot")}, and then applying the persistence settings");
+        }
+
+        return Task.FromResult<IReadOnlyList<string>>(needsConversion ? [$"appendonly {(Found == StorageFormat.Aof ? "yes" : "no")}"] : []);
+    }
+
+    /// <summary>Takes a step of the conversion after the server has loaded its data. Returns true once nothing is left to do.</summary>
+    public async Task<bool> ConvertAsync()
+    {
+        if (Current == Configured)
+        {
+            return true;
+        }
+
+        if (!_hasRequestedFiles)
+        {
+            _hasRequestedFiles = Configured == StorageFormat.None || await node.RunAsync(
+                Configured == StorageFormat.Aof ? RedisCommand.Create("CONFIG", "SET", "appendonly", "yes") : RedisCommand.Create("BGSAVE"));
+            return false;
+        }
+
+        if (await node.QueryAsync(Info) is not { } reply || InfoReply.Parse(reply.AsString()) is var info && IsWritingFiles(info))
+        {
+            return false;
+        }
+
+        var status = Configured == StorageFormat.Aof ? "aof_last_bgrewrite_status" : "rdb_last_bgsave_status";
+        _hasRequestedFiles = info.GetValueOrDefault(status) == "ok";
+        if (_hasRequestedFiles && (Configured == StorageFormat.Aof || await TurnOffAofAsync()))
+        {
+            Current = Configured;
+        }
+
+        return Current == Configured;
+    }
+
+    /// <summary>Moves the server's files into a directory, replacing its earlier contents. Returns false on failure.</summary>
+    public async Task<bool> SetAsideAsync(string directory) =>
+        await MoveAofAsync(directory) && await Files.MoveAsync(Snapshot, $"{directory}/{Snapshot}");
+
+    private static bool IsWritingFiles(IReadOnlyDictionary<string, string> info) =>
+        info.GetNumber("rdb_bgsave_in_progress") + info.GetNumber("aof_rewrite_in_progress") + info.GetNumber("aof_rewrite_scheduled") > 0;
+
+    /// <summary>Stops appending, and moves the AOF away, so that turning it on again doesn't bring back outdated data.</summary>
+    private async Task<bool> TurnOffAofAsync() =>
+        await node.RunAsync(RedisCommand.Create("CONFIG", "SET", "appendonly", "no")) && await MoveAofAsync("replaced");
+
+    private async Task<bool> MoveAofAsync(string directory) =>
+        (GetAofTime() is null && Files.GetWriteTime(Snapshot) is null || await Files.DeleteAsync(directory))
+        && await Files.MoveAsync(AofDirectory, $"{directory}/{AofDirectory}")
+        && await Files.MoveAsync(AofName, $"{directory}/{AofName}");
+
+    private long? GetAofTime() => Files.GetWriteTime($"{AofDirectory}/{AofName}.manifest") is null
+        ? Files.GetWriteTime(AofName)
+        : Files.List(AofDirectory).Max(file => Files.GetWriteTime($"{AofDirectory}/{file}"));
+}

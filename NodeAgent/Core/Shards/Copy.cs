@@ -1,0 +1,170 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Tracks the position of this node's data, and keeps the record on its volume from claiming more than the files have.</summary>
+internal sealed class Copy(Node node, Persistence persistence, BallotFile ballots)
+{
+    private CopyRecord? _record;
+
+    /// <summary>The server's replication ID when it was attached to <see cref="Followed"/>, or null once it has synchronized.</summary>
+    private string? _historyBeforeSync;
+
+    public Position Position { get; private set; }
+
+    /// <inheritdoc cref="CopyStatus.Source"/>
+    public string? Source { get; private set; }
+
+    /// <inheritdoc cref="CopyStatus.Shard"/>
+    public string? Shard { get; private set; } = ballots.Shard;
+
+    public Integrity Integrity { get; private set; }
+
+    /// <inheritdoc cref="CopyStatus.IsSaved"/>
+    public bool IsSaved { get; private set; } = true;
+
+    /// <summary>Gets the term whose primary the server has been told to replicate from, or null.</summary>
+    public Term? Followed { get; private set; }
+
+    /// <summary>Gets a value indicating whether the running server has synchronized with the primary of <see cref="Followed"/>.</summary>
+    public bool IsSynchronized => Followed is { } term && _historyBeforeSync is null && Source == term.Primary && Shard == term.Shard;
+
+    /// <summary>Gets a value indicating whether the position comes from the running server, and not from the record.</summary>
+    public bool IsLive { get; private set; }
+
+    /// <summary>Reads the record, and returns the settings that make the server load its files.</summary>
+    public async Task<IReadOnlyList<string>> RestoreAsync()
+    {
+        var files = node.Host.Files;
+        _record = CopyRecord.Read(files, persistence.Configured);
+        if (files.Read(CopyRecord.PrimaryFileName) is not null && _record is not null
+            && !(await files.SaveAsync(CopyRecord.FileName, $"{_record}") && await files.DeleteAsync(CopyRecord.PrimaryFileName)))
+        {
+            throw new StartException($"failed to write {CopyRecord.FileName}. Check that the volume is writable and has free space.");
+        }
+
+        var settings = await persistence.PrepareAsync(_record?.Storage);
+
+        // After a crash, a snapshot can be of any age.
+        if (_record is { Epoch: > 0 } record && record.Storage == persistence.Found
+            && (record.Storage == StorageFormat.Aof || (record.Storage == StorageFormat.Rdb && record.Validity == CopyRecord.Stopped)))
+        {
+            (Position, Source, Integrity) = (record.Position, record.Primary, record.GetIntegrity(node.Host.BootId));
+        }
+        else if (persistence.Found != StorageFormat.None)
+        {
+            Position = new(0, long.MaxValue);
+        }
+
+        return settings;
+    }
+
+    /// <summary>Ranks loaded data of unknown origin above no data, and by the offset in its snapshot.</summary>
+    public void RankUnknownData(bool hasKeys, long offset) => Position = Position.Epoch > 0 ? Position : new(0, hasKeys ? offset + 1 : 0);
+
+    /// <summary>Records that the files are about to change, and returns whether replication can start.</summary>
+    public async Task<bool> PrepareToFollowAsync() => _record is null || await SaveAsync(_record with { Validity = CopyRecord.Unknown });
+
+    /// <summary>Records that the server has dropped any earlier link, and has the credentials of only this term.</summary>
+    public void Attach(Term term, ServerState server) => (Followed, _historyBeforeSync) = (term, server.History);
+
+    public void Detach() => Followed = null;
+
+    /// <summary>Takes over the newer details of the term that the server already follows.</summary>
+    public void Update(Term term) => Followed = term;
+
+    /// <summary>Advances a replica's position.</summary>
+    public void Observe(ServerState server)
+    {
+        Followed = server.IsMaster ? null : Followed;
+        if (Followed is not { } term || server.IsLoading || (server.History == _historyBeforeSync && !server.IsLinkUp))
+        {
+            return;
+        }
+
+        // A replica that is still catching up must not outrank the copies of the previous epoch.
+        var position = new Position(term.Start.Epoch, server.Offset);
+        if (position >= term.Start && (_historyBeforeSync is not null || position > Position))
+        {
+            IsSaved &= _historyBeforeSync is null;
+            (Position, Source, Shard, Integrity, IsLive) = (position, term.Primary, term.Shard, Integrity.Partial, true);
+            _historyBeforeSync = null;
+        }
+
+        IsSaved |= !server.IsRewriting;
+    }
+
+    /// <summary>Sets the position of a primary.</summary>
+    public void Lead(string shard, Position position, ServerState server)
+    {
+        (Position, Source, Shard, Integrity, IsLive, Followed) = (position, node.Name, shard, Integrity.Whole, true, null);
+        IsSaved |= !server.IsRewriting;
+    }
+
+    /// <summary>Returns whether the record is from an earlier epoch than the data, or below a floor that the data has reached.</summary>
+    public bool NeedsSaving(Position floor) => IsLive
+        && (_record?.Position.Epoch != Position.Epoch || Shard != ballots.Shard || ballots.LeftEarly
+            || _record.Validity != GetRunningValidity() || (_record.Position < floor && Position >= floor));
+
+    /// <summary>Saves the position if the files have the data, and returns false if saving fails.</summary>
+    /// <remarks>
+    /// Nothing is saved while the AOF is being rewritten after a full synchronization. Only a replica can start another one unnoticed.
+    /// </remarks>
+    public async Task<bool> SaveAsync(ServerState server) =>
+        !IsLive || !IsSaved || (server.IsRewriting && Source != node.Name) || server.IsLoading || await SaveAsync(GetRunningValidity());
+
+    /// <summary>Records that the server has shut down without an error, so that its files have everything that it had.</summary>
+    public async Task<bool> SaveCleanExitAsync() => !IsLive || await SaveAsync(CopyRecord.Stopped, isRejoining: false);
+
+    /// <summary>Records the new format after the files have been converted.</summary>
+    public async Task<bool> SaveFormatAsync() =>
+        _record is null || _record.Storage == persistence.Current
+        || await SaveAsync(_record with { Storage = persistence.Current, Epoch = Position.Epoch == 0 ? 0 : _record.Epoch });
+
+    /// <summary>Records that the files no longer have the data that the record describes.</summary>
+    public Task<bool> ForgetAsync() =>
+        SaveAsync(new CopyRecord(0, null, 0, CopyRecord.Confirmed, persistence.Configured, CopyRecord.Unknown));
+
+    public CopyStatus Describe(CopyState state) => new(state, Shard, Position, Source)
+    {
+        Integrity = Integrity,
+        SourceEpoch = IsLive || Position.Epoch == 0 ? Position.Epoch : _record!.Epoch,
+        IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
+        IsCaughtUp = IsSynchronized && Position >= Followed!.LastWrite,
+        IsSaved = IsSaved,
+        LeftEarly = ballots.LeftEarly && !IsLive,
+    };
+
+    private string GetRunningValidity() =>
+        Source != node.Name || persistence.Current != StorageFormat.Aof || Followed is not null ? CopyRecord.Unknown
+        : node.ServerSettings.Get("appendfsync")?.ToLowerInvariant() == "always" ? CopyRecord.Always
+        : node.Host.BootId;
+
+    private async Task<bool> SaveAsync(string validity, bool isRejoining = true)
+    {
+        var (shard, record) = (Shard, new CopyRecord(Position.Epoch, Source, Position.Offset, CopyRecord.Confirmed, persistence.Current, validity));
+
+        // The two files can't change together, so the record describes nothing while the shard changes.
+        if (ballots.Shard is not null && ballots.Shard != shard && !await ForgetAsync())
+        {
+            return false;
+        }
+
+        ballots.Shard = shard;
+        if (!await ballots.SaveAsync() || !await SaveAsync(record))
+        {
+            return false;
+        }
+
+        ballots.LeftEarly &= !isRejoining;
+        return await ballots.SaveAsync();
+    }
+
+    private async Task<bool> SaveAsync(CopyRecord record)
+    {
+        var isSaved = record == _record || await node.Host.Files.SaveAsync(CopyRecord.FileName, $"{record}");
+        _record = isSaved ? record : _record;
+        return isSaved;
+    }
+}

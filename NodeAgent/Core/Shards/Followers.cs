@@ -1,0 +1,154 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Sends a primary's heartbeats, and keeps each node's latest reply. A slow node doesn't delay the others.</summary>
+internal sealed class Followers(Shard shard)
+{
+    /// <summary>The time for which a replica can be disconnected before the writes that it misses keep it from being promoted.</summary>
+    /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
+    private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
+
+    /// <summary>The interval at which the floor of a disconnected replica is raised. Each change is a disk write on every voter.</summary>
+    private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time without a reply after which a node counts as absent.</summary>
+    private static readonly TimeSpan AbsenceTime = TimeSpan.FromSeconds(3);
+
+    private readonly Node _node = shard.Node;
+    private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
+
+    /// <summary>Gets the last replies of the nodes that are responding.</summary>
+    public IEnumerable<NodeStatus> Statuses => _followers.Values.Where(one => !IsAbsent(one)).Select(one => one.Status).OfType<NodeStatus>();
+
+    /// <summary>Gets the addresses of the replicas that are connected.</summary>
+    public IReadOnlyList<NodeAddress> Replicas => [.. _followers.Values.Where(IsLinked).Select(one => one.Status!.Address)];
+
+    /// <summary>Gets or sets the highest epoch with which a node has rejected a heartbeat, or 0.</summary>
+    public long RivalEpoch { get; set; }
+
+    /// <summary>Gets the time at which the latest heartbeat that a quorum has accepted was sent, or null if there is none.</summary>
+    public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending().FirstOrDefault(
+        time => time is not null && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
+
+    /// <summary>Starts to send heartbeats to a node outside the shape that is still replicating.</summary>
+    public void Add(string name) => Get(name);
+
+    /// <summary>Makes sure that a node gets the ballot again, because it may have lost it.</summary>
+    public void OnDisconnected(string name)
+    {
+        if (_followers.TryGetValue(name, out var follower))
+        {
+            (follower.Status, follower.Saved) = (null, null);
+        }
+    }
+
+    /// <summary>Sends a heartbeat to each node that needs one, unless the previous one is still on its way.</summary>
+    public void Send(Term term)
+    {
+        var (rules, ballot) = (shard.Rules, shard.Ballots[term.Shard] with { Epoch = term.Start.Epoch, Primary = _node.Name });
+        var regular = rules.UsesLease ? rules.Members.Concat(rules.Voters).ToHashSet() : [.. rules.Members];
+        var occasional = rules.Voters.Concat(rules.Observers).ToHashSet();
+        foreach (var name in regular.Concat(occasional).Where(name => name != _node.Name))
+        {
+            Add(name);
+        }
+
+        var request = _node.CreateRequest(RequestKind.Heartbeat) with { Shard = term.Shard, Ballot = ballot, Term = term };
+        foreach (var (name, follower) in _followers.ToList())
+        {
+            var isOccasional = !regular.Contains(name) && occasional.Contains(name);
+            if (!regular.Contains(name) && !isOccasional && IsAbsent(follower))
+            {
+                _followers.Remove(name);
+            }
+            else if (follower.Sending.IsCompleted && !(isOccasional && follower.Saved?.Includes(ballot) == true))
+            {
+                follower.Sending.GetAwaiter().GetResult();
+                follower.Sending = SendAsync(name, follower, request);
+            }
+        }
+    }
+
+    /// <summary>Returns the floors for the replicas that have been missing writes for a while.</summary>
+    public IEnumerable<KeyValuePair<string, Position>> FindFloors(Term term)
+    {
+        foreach (var name in shard.Rules.Members.Where(name => name != _node.Name))
+        {
+            var follower = Get(name);
+            if (IsLinked(follower))
+            {
+                (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
+            }
+            else if (term.LastWrite > follower.Received && term.LastWrite > term.Start
+                && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
+            {
+                (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);
+                yield return new(name, term.LastWrite);
+            }
+        }
+    }
+
+    /// <summary>Returns the data nodes that don't respond.</summary>
+    public IReadOnlyList<string> FindAbsent() =>
+    [
+        .. shard.Rules.Members.Where(name => name != _node.Name && Get(name) is var follower
+            && (IsAbsent(follower) || (follower.RepliedAt is null && shard.Ballots.Absent.Contains(name)))),
+    ];
+
+    private Follower Get(string name) => _followers.GetValueOrDefault(name) ?? (_followers[name] = new(_node.Now));
+
+    private bool IsAbsent(Follower follower) => _node.Now - (follower.RepliedAt ?? follower.AddedAt) > AbsenceTime;
+
+    private bool IsLinked(Follower follower) => follower.Status is { Copy: { IsLinked: true } copy } && copy.Source == _node.Name
+        && _node.Now - follower.RepliedAt < 2 * shard.Voter.HeartbeatInterval;
+
+    private async Task SendAsync(string name, Follower follower, Request request)
+    {
+        var sentAt = _node.Now;
+        if (await _node.Peers.AskAsync(name, request, follower.Saved is null ? null : Shard.SaveTimeout) is not { Vote: { } vote } status)
+        {
+            return;
+        }
+
+        var isNews = !vote.IsAccepted || !(sentAt - follower.ConfirmedAt < shard.Voter.Lease)
+            || vote.Selected is not null || vote.IsAnnounced != follower.Status?.Vote!.IsAnnounced;
+        (follower.Status, follower.RepliedAt) = (status, _node.Now);
+        if (vote.IsAccepted)
+        {
+            (follower.ConfirmedAt, follower.Saved) = (sentAt, vote.IsUnsaved ? null : request.Ballot);
+        }
+        else
+        {
+            RivalEpoch = Math.Max(RivalEpoch, vote.Ballot.Epoch);
+        }
+
+        if (isNews)
+        {
+            _node.Changed.Raise();
+        }
+    }
+
+    private sealed class Follower(TimeSpan addedAt)
+    {
+        public TimeSpan AddedAt => addedAt;
+
+        public Task Sending { get; set; } = Task.CompletedTask;
+
+        public NodeStatus? Status { get; set; }
+
+        public TimeSpan? RepliedAt { get; set; }
+
+        /// <summary>Gets or sets the time at which the last heartbeat that the node accepted was sent.</summary>
+        public TimeSpan? ConfirmedAt { get; set; }
+
+        /// <summary>Gets or sets the ballot that the node is known to have saved.</summary>
+        public Ballot? Saved { get; set; }
+
+        /// <summary>Gets or sets the position that a replica has reported, or that its floor already covers.</summary>
+        public Position Received { get; set; }
+
+        public TimeSpan? NextFloor { get; set; }
+    }
+}

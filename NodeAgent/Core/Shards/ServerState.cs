@@ -1,0 +1,65 @@
+using RedisLib;
+using RedisLib.Administration;
+using RedisLib.Resp;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Holds what a Redis server reports about its replication and its files.</summary>
+internal sealed class ServerState
+{
+    private ServerState(RespValue ping, IReadOnlyDictionary<string, string> replication, IReadOnlyDictionary<string, string> files)
+    {
+        IsLoading = files.GetNumber("loading") != 0;
+        IsMaster = replication.GetValueOrDefault("role") == "master";
+        IsLinkUp = replication.GetValueOrDefault("master_link_status") == "up";
+        Master = new(replication.GetValueOrDefault("master_host", ""), (int)replication.GetNumber("master_port"));
+        History = replication.GetValueOrDefault("master_replid", "");
+        Offset = replication.GetNumber("master_repl_offset");
+        HasBacklog = replication.GetNumber("repl_backlog_active", 1) != 0;
+        Priority = (int)replication.GetNumber("slave_priority", 1);
+        GoodReplicas = (int)replication.GetNumber("min_slaves_good_slaves", int.MaxValue);
+        Changes = (files.GetNumber("rdb_changes_since_last_save"), files.GetNumber("rdb_last_save_time"));
+        IsRewriting = files.GetNumber("aof_rewrite_in_progress") + files.GetNumber("aof_rewrite_scheduled") > 0;
+        HasDiskError = ping.ErrorCode == "MISCONF" || files.GetValueOrDefault("aof_last_write_status") == "err";
+    }
+
+    /// <summary>Gets the commands whose replies <see cref="Parse"/> reads.</summary>
+    public static RedisCommand[] Commands { get; } =
+        [RedisCommand.Create("PING"), RedisCommand.Create("INFO", "replication"), RedisCommand.Create("INFO", "persistence")];
+
+    public bool IsLoading { get; }
+
+    public bool IsMaster { get; }
+
+    public bool IsLinkUp { get; }
+
+    /// <summary>Gets the address that a replica connects to.</summary>
+    public RedisEndpoint Master { get; }
+
+    /// <summary>Gets the replication ID. It changes when the server restarts, is promoted, or copies a master with another ID.</summary>
+    public string History { get; }
+
+    public long Offset { get; }
+
+    /// <summary>Gets a value indicating whether writes advance the offset. They don't until a replica has connected.</summary>
+    public bool HasBacklog { get; }
+
+    public int Priority { get; }
+
+    /// <summary>Gets the number of replicas that count for <c>min-replicas-to-write</c>, or the maximum if that setting is off.</summary>
+    public int GoodReplicas { get; }
+
+    /// <summary>Gets a value that changes with every write. The offset also advances with pings and published messages.</summary>
+    public (long Count, long SaveTime) Changes { get; }
+
+    /// <summary>Gets a value indicating whether the AOF is being rewritten. After a full synchronization, it's outdated until then.</summary>
+    public bool IsRewriting { get; }
+
+    public bool HasDiskError { get; }
+
+    /// <summary>Parses the end of a pipeline's replies. Returns null if they are missing, or if the server is busy with a script.</summary>
+    public static ServerState? Parse(IReadOnlyList<RespValue>? replies) =>
+        replies is [.., var ping, { IsError: false } replication, { IsError: false } files]
+            ? new(ping, InfoReply.Parse(replication.AsString()), InfoReply.Parse(files.AsString()))
+            : null;
+}

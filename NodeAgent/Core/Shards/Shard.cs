@@ -1,0 +1,131 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using RedisLib;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Holds what a data node knows about its shard and its own server, whichever role it has.</summary>
+internal sealed class Shard
+{
+    /// <summary>The time for a node to save a ballot and reply. It allows for a slow disk.</summary>
+    public static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>The interval at which a step that blocks writes checks whether it's complete.</summary>
+    public static readonly TimeSpan UrgentInterval = TimeSpan.FromMilliseconds(10);
+
+    private readonly Func<NodeStatus> _describeNode;
+    private TimeSpan _successorExpiry;
+
+    public Shard(Node node, ShardRules rules, Func<NodeStatus> describeNode)
+    {
+        (Node, Rules, _describeNode) = (node, rules, describeNode);
+        Ballots = new(node.Host.Files);
+        Voter = new(node, Ballots);
+        Persistence = new(node);
+        Copy = new(node, Persistence, Ballots);
+        Gate = new(node);
+    }
+
+    public Node Node { get; }
+
+    public ShardRules Rules { get; }
+
+    public BallotFile Ballots { get; }
+
+    public Voter Voter { get; }
+
+    public Persistence Persistence { get; }
+
+    public Copy Copy { get; }
+
+    public WriteGate Gate { get; }
+
+    /// <summary>Gets the server's state at the last poll, or null if it didn't reply.</summary>
+    public ServerState? Server { get; private set; }
+
+    public CopyState State { get; set; }
+
+    /// <summary>Gets or sets the term of which this node is the primary, or null.</summary>
+    public Term? Term { get; set; }
+
+    /// <summary>Gets the replica that this former primary is handing its role to, or null.</summary>
+    public string? Successor { get => Node.Now < _successorExpiry ? field : null; private set; }
+
+    /// <summary>Gets or sets the time until which a sentinel is expected to announce this node's promotion.</summary>
+    public TimeSpan SentinelDeadline { get; set; }
+
+    /// <summary>Gets or sets the reason why the node isn't ready, or null.</summary>
+    public string? Problem
+    {
+        get;
+        set
+        {
+            var isChange = field is null != value is null;
+            field = value;
+            if (isChange)
+            {
+                Node.Changed.Raise();
+            }
+        }
+    } = "the server is starting";
+
+    public bool IsPromotedByHand => State == CopyState.Standby && Server is { } server && Rules.IsPromotedByHand(server, Gate);
+
+    public void SetSuccessor(string? name, TimeSpan duration) => (Successor, _successorExpiry) = (name, Node.Now + duration);
+
+    /// <summary>Runs any commands, and then polls the server. Returns null if it doesn't reply, or rejects a command.</summary>
+    public async Task<ServerState?> PollAsync(params RedisCommand[] commands)
+    {
+        var replies = await Node.SendAsync([.. commands, .. ServerState.Commands]);
+        var server = Server = ServerState.Parse(replies);
+        if (server is not null)
+        {
+            Copy.Observe(server);
+        }
+
+        return server is null || replies!.Take(commands.Length).Any(reply => reply.IsError) ? null : server;
+    }
+
+    /// <summary>Returns the password with which replicas connect to a term's primary.</summary>
+    public string GetReplicaPassword(Term term) => Node.Host.DeriveSecret($"{Credentials.ReplicaUser} {term.Key}");
+
+    /// <summary>Sends a request to the shard's data nodes, its voters and its last primary. The replies include this node's own.</summary>
+    public async Task<List<NodeStatus>> AskAllAsync(Request request, string? lastPrimary = null)
+    {
+        var own = Voter.HandleAsync(request, canYield: true);
+        string?[] named = [lastPrimary, Ballots[request.Shard!].Primary, Copy.Source];
+        var replies = await Node.Peers.AskAsync(
+            Rules.Members.Concat(Rules.Voters).Concat(named.OfType<string>()), request, request.Ballot is null ? null : SaveTimeout);
+        replies.Add(_describeNode() with { Copy = Describe(), Vote = Rules.Adjust(await own) });
+        return Rules.Filter(request.Shard!, replies);
+    }
+
+    /// <summary>Returns an epoch for a claim. It follows the clock, so that a forced claim also outranks unreachable nodes.</summary>
+    public long CreateEpoch(long newest) => Math.Max(newest + 1, Node.Host.Time.GetUtcNow().ToUnixTimeSeconds());
+
+    public CopyStatus Describe()
+    {
+        var mayAcceptWrites = State is CopyState.Primary or CopyState.Candidate;
+        var state = (State, Server) switch
+        {
+            (CopyState.Loading, _) => State,
+            _ when !Node.IsServerRunning => CopyState.Unfit,
+            (_, null) => mayAcceptWrites ? CopyState.Unresponsive : CopyState.Unfit,
+            _ when IsPromotedByHand => CopyState.Candidate,
+            (CopyState.Standby, { HasDiskError: true }) => CopyState.Unfit,
+            (CopyState.Standby, { IsLoading: true }) => CopyState.Loading,
+            _ => State,
+        };
+        var copy = Copy.Describe(state);
+        return copy with
+        {
+            ServerId = Rules.ServerId,
+            IsCaughtUp = copy.IsCaughtUp && state != CopyState.Unfit,
+            IsLinked = Copy.IsSynchronized && Server is { IsLinkUp: true },
+            IsSurplus = !Node.IsMember,
+            Priority = Server?.Priority ?? 1,
+            Successor = Successor,
+            Term = state == CopyState.Primary ? Term : null,
+        };
+    }
+}

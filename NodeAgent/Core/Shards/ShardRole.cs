@@ -1,0 +1,319 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using RedisLib;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Runs a Redis data node, which alternates between being a standby and being its shard's primary.</summary>
+internal class ShardRole : Role
+{
+    /// <summary>How long a stopping node waits to learn whether its primary is stopping too.</summary>
+    public static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a stopping primary waits before it chooses a successor, in case that node is about to stop too.</summary>
+    private static readonly TimeSpan SignalSkew = TimeSpan.FromMilliseconds(200);
+
+    private static readonly TimeSpan LoadingInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The directory that keeps files that the server couldn't read.</summary>
+    private const string DamagedDirectory = "damaged";
+
+    private readonly Node _node;
+    private readonly Standby _standby;
+    private Primary? _primary;
+    private Task<string?>? _handover;
+    private bool _mustYield;
+
+    public ShardRole(Node node, ShardRules rules)
+    {
+        _node = node;
+        Shard = new(node, rules, () => new(node.Name, node.Host.Address) { IsStopping = node.IsStopping });
+        _standby = new(Shard);
+    }
+
+    public override string? Problem => Shard.Problem;
+
+    protected Shard Shard { get; }
+
+    public override async Task<IReadOnlyList<string>> PrepareAsync() =>
+    [
+        .. await Shard.Copy.RestoreAsync(),
+        .. WriteGate.ClosedSettings,
+        .. Shard.Rules.StartSettings,
+        $"masteruser {Credentials.ReplicaUser}",
+        "masterauth unknown",
+    ];
+
+    public override async Task RunAsync()
+    {
+        await LoadAsync();
+        var promotion = _node.IsActive ? await _standby.RunAsync() : null;
+        while (promotion is not null)
+        {
+            promotion = await LeadAsync(promotion) ?? (_node.IsActive ? await _standby.RunAsync() : null);
+        }
+
+        if (_node.IsServerRunning && _node.HasLoaded && !_node.IsRemoved)
+        {
+            await LingerAsync();
+        }
+    }
+
+    public override async Task<bool> ExitedAsync(ServerExit exit)
+    {
+        var (server, wasLoading) = (Shard.Server, Shard.State == CopyState.Loading);
+        (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
+        if (exit.Code == 0 && server is { HasDiskError: false, IsLoading: false })
+        {
+            await Shard.Copy.SaveCleanExitAsync();
+        }
+
+        // The replicas take over at once, instead of waiting for the detection time.
+        if (Shard.Copy is { Shard: { } id } && Shard.Copy.Source == _node.Name && !_node.IsStopping)
+        {
+            await _node.Peers.AskAsync(Shard.Rules.Members, _node.CreateRequest(RequestKind.Notice) with { Shard = id, Ballot = Ballot.Empty });
+        }
+
+        return wasLoading && Persistence.IsDamaged(exit) && await DiscardDamagedFilesAsync();
+    }
+
+    public override async Task<NodeStatus> HandleAsync(Request request, NodeStatus status)
+    {
+        if (request.Shard is null)
+        {
+            return status with { Copy = Shard.Describe() };
+        }
+
+        _node.Peers.SetReachable(request.Sender, isReachable: true);
+        var isOwnShard = request.Shard == Shard.Copy.Shard || Shard.Rules.Members.Contains(request.Sender);
+        if (request.Kind is RequestKind.Status or RequestKind.Claim && Shard.Server is not null && _node.IsServerRunning)
+        {
+            await (isOwnShard ? Shard.PollAsync() : (Task)Shard.Rules.RefreshAsync());
+        }
+
+        if (request is { Kind: RequestKind.Notice, Term.AwaitsSentinel: true } && Shard.State == CopyState.Standby)
+        {
+            Shard.SentinelDeadline = _node.Now + Handover.SentinelDelay;
+        }
+
+        if (isOwnShard && _primary is { IsOver: false } && request.Kind == RequestKind.Status)
+        {
+            _primary.Followers.Add(request.Sender);
+        }
+
+        _mustYield |= isOwnShard && request.IsForced;
+        var copy = Shard.Describe();
+        var canYield = !isOwnShard || copy.State is not (CopyState.Primary or CopyState.Candidate or CopyState.Unresponsive);
+        var vote = Shard.Rules.Adjust(await Shard.Voter.HandleAsync(request, canYield));
+        if (Shard.IsPromotedByHand)
+        {
+            _node.Changed.Raise();
+        }
+
+        return status with { Copy = copy, Vote = vote };
+    }
+
+    public override void OnDisconnected(string node)
+    {
+        Shard.Voter.OnDisconnected(node);
+        _primary?.Followers.OnDisconnected(node);
+        _node.Changed.Raise();
+    }
+
+    public override void OnPasswordRevoked()
+    {
+        if (_primary is { IsOver: false } primary)
+        {
+            primary.Term = primary.Term with { Key = _node.Host.CreateId() };
+            _node.Changed.Raise();
+        }
+    }
+
+    public override Task<CommandResult> LeaveAsync() => HandOverAsync(successor: null);
+
+    /// <summary>Hands the primary's role to a replica without losing writes. It succeeds at once if this node isn't the primary.</summary>
+    /// <param name="successor">The replica to prefer, or null.</param>
+    public async Task<CommandResult> HandOverAsync(string? successor) =>
+        _primary is not { IsOver: false } primary ? new(true, $"{_node.Name} isn't the primary")
+        : await StartHandover(primary, successor) is { } name ? new(true, $"{name} is the primary now")
+        : new(false, $"{_node.Name} is still the primary, because no replica could take over");
+
+    public override async Task<CommandResult> PromoteAsync()
+    {
+        if (_primary is { IsOver: false } primary)
+        {
+            return await primary.RenewAsync(isForced: true)
+                ? new(true, $"promoted {_node.Name}. Any writes that it didn't have are lost.")
+                : new(false, $"{_node.Name} wasn't promoted, because its server doesn't respond");
+        }
+
+        var request = _standby.PromotionRequest ??= new();
+        _node.Changed.Raise();
+        await _node.Changed.WaitAsync(request.Task, Node.HandoverTimeout);
+        if (_standby.PromotionRequest == request)
+        {
+            _standby.PromotionRequest = null;
+            return new(false, $"{_node.Name} wasn't promoted, because {Problem}");
+        }
+
+        return await request.Task;
+    }
+
+    /// <summary>Finishes any work that a successor couldn't continue.</summary>
+    protected virtual Task PrepareHandoverAsync() => Task.CompletedTask;
+
+    private async Task LoadAsync()
+    {
+        while (_node.IsActive)
+        {
+            var changed = _node.Changed.Next;
+            if (await Shard.PollAsync() is { IsLoading: false } server)
+            {
+                _node.HasLoaded = true;
+                if (await Shard.Persistence.ConvertAsync() && await Shard.Copy.SaveFormatAsync()
+                    && await _node.QueryAsync(RedisCommand.Create("INFO", "keyspace")) is { } keyspace)
+                {
+                    Shard.Copy.RankUnknownData(keyspace.AsString().Contains("keys=", StringComparison.Ordinal), server.Offset);
+                    return;
+                }
+            }
+
+            Shard.Problem = _node.HasLoaded ? "the server is converting its files" : "the server is loading its data";
+            await _node.Changed.WaitAsync(changed, LoadingInterval);
+        }
+    }
+
+    /// <summary>Runs one term. Returns a promotion if the term was superseded, and an operator then chose this node again.</summary>
+    private async Task<Promotion?> LeadAsync(Promotion promotion)
+    {
+        var primary = _primary = new(Shard, promotion);
+        (_handover, _mustYield) = (null, false);
+        var term = primary.RunAsync();
+        var nextAttempt = _node.Now;
+        while (_node.IsActive && !primary.IsOver && !term.IsCompleted)
+        {
+            var changed = _node.Changed.Next;
+            var selected = primary.Followers.Statuses.Select(one => one.Vote!.Selected).FirstOrDefault(host => host is not null);
+            if (_node.Now >= nextAttempt && (selected is not null || ShouldHandOver(primary)))
+            {
+                await Task.WhenAny(term, StartHandover(primary, selected));
+                nextAttempt = _node.Now + Node.IdleInterval;
+            }
+
+            await _node.Changed.WaitAsync(Task.WhenAny(changed, term), Node.IdleInterval);
+        }
+
+        if (_node.IsServerRunning && !_node.IsActive && !term.IsFaulted)
+        {
+            await StopAsync(primary);
+            await primary.EndAsync();
+        }
+
+        await term;
+        return Shard.State == CopyState.Unfit ? await AwaitOperatorAsync(primary.Rival) : null;
+    }
+
+    private bool ShouldHandOver(Primary primary) => Shard.Server is { HasDiskError: true }
+        || (Shard.Rules.HandsOverWhenSurplus && !_node.IsMember
+            && _node.Servers.All(name => primary.Followers.Statuses.Any(one => one.Name == name && one.IsReady)));
+
+    private Task<string?> StartHandover(Primary primary, string? successor) =>
+        _handover is { IsCompleted: false } running ? running : _handover = HandOverAsync(primary, successor);
+
+    private async Task<string?> HandOverAsync(Primary primary, string? successor)
+    {
+        var handover = new Handover(Shard, primary, _node.Now + Node.HandoverTimeout - Handover.DepartureTime);
+        await PrepareHandoverAsync();
+        return await handover.RunAsync(successor);
+    }
+
+    private async Task StopAsync(Primary primary)
+    {
+        var deadline = _node.Now + Node.HandoverTimeout;
+        await _node.DelayAsync(SignalSkew);
+        var successor = primary.IsOver && _handover is null ? null : await StartHandover(primary, successor: null);
+        if (successor is null && Shard.Rules.Members.Count > 1)
+        {
+            _node.Host.Log("stopping without a successor. Only a replica that has all writes can replace this node.");
+        }
+
+        await new Handover(Shard, primary, deadline - Node.ReplyTimeout).DepartAsync();
+    }
+
+    /// <summary>Keeps the data of a replaced primary until an operator has chosen between the two.</summary>
+    private async Task<Promotion?> AwaitOperatorAsync(string? rival)
+    {
+        Shard.Problem = $"{rival} was promoted while {_node.Name} was the primary. "
+            + $"Run '{_node.Settings.Launcher} promote' on the one whose data you want to keep.";
+        _node.Host.Log(Shard.Problem);
+        while (_node.IsActive)
+        {
+            var changed = _node.Changed.Next;
+            if (_standby.PromotionRequest is { } request)
+            {
+                _standby.PromotionRequest = null;
+                var (promotion, message) = await new Candidacy(Shard).ForceAsync(canReplaceRunning: true);
+                request.SetResult(new(promotion is not null, message));
+                return promotion;
+            }
+
+            if (await Shard.PollAsync(_mustYield ? Shard.Rules.DemotionCommands : []) is { IsMaster: false })
+            {
+                break;
+            }
+
+            await _node.Changed.WaitAsync(changed, Node.IdleInterval);
+        }
+
+        return null;
+    }
+
+    /// <summary>Keeps replicating while the primary is stopping too, and records whether this copy has all of its writes.</summary>
+    private async Task LingerAsync()
+    {
+        var start = _node.Now;
+        while (Shard.Copy is { IsLive: true, Shard: { } id } copy && copy.Source != _node.Name && Shard.Ballots[id].Primary is { } name
+            && name != _node.Name && _node.IsServerRunning)
+        {
+            var primary = await _node.Peers.AskAsync(name, _node.CreateRequest());
+            await Shard.PollAsync();
+            if (primary?.Copy is not ({ State: CopyState.Primary or CopyState.Candidate } or { Successor: not null })
+                || (primary.Copy.Term is { IsPaused: true } term && copy.Position >= term.LastWrite))
+            {
+                break;
+            }
+
+            if (_node.Now - start > (primary.IsStopping ? Node.HandoverTimeout - Node.ReplyTimeout : Linger))
+            {
+                Shard.Ballots.LeftEarly = true;
+                await Shard.Ballots.SaveAsync();
+                break;
+            }
+
+            await _node.DelayAsync(LoadingInterval);
+        }
+    }
+
+    /// <summary>Waits until another node is the primary, and then moves the files away so that the server can copy that node.</summary>
+    private async Task<bool> DiscardDamagedFilesAsync()
+    {
+        Shard.Problem = "the server can't read its files, and no other node is the primary. Repair them with redis-check-aof or "
+            + "redis-check-rdb, and restart the node.";
+        _node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
+        while (!_node.IsStopping)
+        {
+            var changed = _node.Changed.Next;
+            var replies = await _node.Peers.AskAsync(_node.Servers, _node.CreateRequest());
+            if (replies.Find(one => one is { IsReady: true, Copy.Term: { } term } && term.Shard == (Shard.Copy.Shard ?? ShardRules.OnlyShard))
+                is { } primary)
+            {
+                _node.Host.Log($"moving the files to the directory '{DamagedDirectory}', and copying the data from {primary.Name}");
+                return await Shard.Copy.ForgetAsync() && await Shard.Persistence.SetAsideAsync(DamagedDirectory);
+            }
+
+            await _node.Changed.WaitAsync(changed, Node.IdleInterval);
+        }
+
+        return false;
+    }
+}

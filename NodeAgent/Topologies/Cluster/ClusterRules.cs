@@ -1,0 +1,191 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Shards;
+using RedisLib;
+using RedisLib.Administration;
+
+namespace NodeAgent.Topologies.Cluster;
+
+/// <summary>Defines a shard of a Redis Cluster. The agents of the masters that own slots vote, and then the masters do.</summary>
+/// <remarks>The cluster detects failures and decides which master a replica has. A replica starts an election only when told to.</remarks>
+internal sealed class ClusterRules(Node node) : ShardRules(node)
+{
+    /// <summary>Starts a failover only if the replica still has the expected master. A resize can give it another one at any time.</summary>
+    private const string FailoverScript = """
+        if not redis.call('cluster', 'nodes'):find('myself,slave%S* ' .. ARGV[1]) then return 'SKIPPED' end
+        return redis.call('cluster', 'failover', ARGV[2])
+        """;
+
+    /// <summary>The time after which the server has abandoned a manual failover, with a margin.</summary>
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(5.2);
+
+    /// <summary>The time for a replica without a majority to start the election that raises the cluster's epoch.</summary>
+    private static readonly TimeSpan ElectionStartTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly Node _node = node;
+    private IReadOnlyList<string> _members = [];
+    private IReadOnlyList<string> _voters = [];
+    private IReadOnlyList<string> _observers = [];
+    private string? _newShard;
+    private (string OwnerId, string Shard)? _reportedShard;
+
+    /// <summary>The ID of the master that the last survey was about.</summary>
+    private string? _surveyedOwner;
+
+    /// <summary>Gets the nodes that this node's server knows, as of the last refresh.</summary>
+    public IReadOnlyList<ClusterNode> View { get; private set; } = [];
+
+    /// <summary>Gets this node's own entry, or null before the first refresh.</summary>
+    public ClusterNode? Myself { get; private set; }
+
+    public override IReadOnlyList<string> Members => _members;
+
+    public override IReadOnlyList<string> Voters => _voters;
+
+    public override IReadOnlyList<string> Observers => _observers;
+
+    public override bool FailsOver { get; } = !node.ServerSettings.IsOn("cluster-replica-no-failover", "cluster-slave-no-failover");
+
+    public override bool HandsOverWhenSurplus => false;
+
+    public override string? ServerId => Myself?.Id;
+
+    /// <summary>Gets no commands, because a master becomes a replica only when it learns that its slots have a new owner.</summary>
+    public override RedisCommand[] DemotionCommands => [];
+
+    public override IEnumerable<string> StartSettings => ["cluster-replica-no-failover yes"];
+
+    /// <summary>Gets the master of this node's shard, which may be this node.</summary>
+    private ClusterNode? Owner { get; set; }
+
+    public override async Task<bool> RefreshAsync()
+    {
+        if (await _node.QueryAsync(ClusterNodesReply.Command) is not { } reply)
+        {
+            return false;
+        }
+
+        View = ClusterNodesReply.Parse(reply.AsString(), _node.Endpoint);
+        Myself = View.First(one => one.Flags.Contains("myself"));
+        Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
+        _members = GetNames(one => one.Id == Myself.Id || one.Id == Owner?.Id || (one.MasterId is not null && one.MasterId == Owner?.Id));
+        _voters = Owner is { Slots.Count: > 0 } ? GetNames(one => one.Slots.Count > 0) : _members;
+        _observers = Owner is { Slots.Count: > 0 } ? GetNames(_ => true) : [];
+        _newShard = IsEmptyMaster ? _newShard : null;
+        return true;
+    }
+
+    public override string GetShard(Copy copy, BallotFile ballots)
+    {
+        // A master without slots may have been detached from a shard, whose data and ballot are no longer its own.
+        if (IsEmptyMaster)
+        {
+            return _newShard ??= _node.Host.CreateId();
+        }
+
+        var (ownerId, owner) = (Myself!.MasterId ?? Myself.Id, Owner is null ? null : GetName(Owner));
+        var claimant = copy.Shard is null ? null : ballots[copy.Shard].Primary;
+        return owner == _node.Name && copy.Shard is not null ? copy.Shard
+            : _reportedShard is var (reportedOwner, shard) && reportedOwner == ownerId ? shard
+            : claimant is not null && (claimant == owner || copy.Source == owner) ? copy.Shard!
+            : ownerId;
+    }
+
+    public override List<NodeStatus> Filter(string shard, List<NodeStatus> replies)
+    {
+        // A node that has lost its volume has a new ID, and nothing of what the view says about its name.
+        replies = replies.ConvertAll(reply => reply.Copy?.ServerId is { } id
+            && View.Any(one => GetName(one) == reply.Name && one.Id != id && (one.Id == Owner?.Id || one.MasterId == Owner?.Id))
+            && !View.Any(one => one.Id == id && (one.Id == Owner?.Id || one.MasterId == Owner?.Id))
+                ? reply with { Copy = new(CopyState.Unfit, null, default, null) }
+                : reply);
+        var owner = Owner is null ? null : GetName(Owner);
+        var reported = replies.Where(reply => reply.Copy?.Shard is not null && _members.Contains(reply.Name))
+            .Where(reply => reply.Name == owner || reply.Copy!.Source == owner)
+            .MaxBy(reply => (reply.Name == owner, reply.Copy!.Position))?.Copy!.Shard;
+        _surveyedOwner = Owner?.Id;
+        _reportedShard = reported is null || Owner is null ? _reportedShard : (Owner.Id, reported);
+        return replies.ConvertAll(reply => reply.Copy is not { } copy || BelongsTo(shard, reply.Name, copy)
+            ? reply
+            : reply with { Copy = GetEmptyCopy(reply.Name, copy) });
+    }
+
+    public override Vote Adjust(Vote vote)
+    {
+        // Only a shard's own nodes get regular heartbeats, so the cluster's failure detection replaces their timeout.
+        var entries = View.Where(one => GetName(one) == vote.Ballot.Primary).ToList();
+        var hasFailed = View.Count > 1 && entries.TrueForAll(one => one.Flags.Contains("fail") || one.Flags.Contains("fail?"));
+        return vote with { Primary = hasFailed ? PrimaryView.Silent : vote.IsClosed ? PrimaryView.Exited : PrimaryView.Present };
+    }
+
+    public override bool CanFollow(Term term) => Myself?.MasterId is { } master && term.ServerId == master;
+
+    /// <summary>Returns whether <c>CLUSTER FAILOVER</c> has promoted a synchronized replica. Any other master is closed.</summary>
+    public override bool IsPromotedByHand(ServerState server, WriteGate gate) => server.IsMaster && gate.IsOpen;
+
+    public override bool IsAttached(Term term, ServerState server) => !server.IsMaster;
+
+    /// <summary>Returns the commands that reconnect at once. The server would otherwise try again within a second.</summary>
+    public override RedisCommand[] GetAttachCommands(Term term) => [RedisCommand.Create("CLIENT", "KILL", "TYPE", "master")];
+
+    public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
+        Myself!.MasterId is null ? null
+        : Owner is not { Slots.Count: > 0 } ? "waiting for the primary of this node, which has no hash slots"
+        : !isForced && _voters.Count(name => replies.Any(reply => reply.Name == name)) * 2 <= _voters.Count
+            ? "waiting for a majority of the primaries to respond"
+        : null;
+
+    public override async Task PromoteAsync(bool hasMajority)
+    {
+        if (_surveyedOwner is not { } owner || owner == Myself!.Id)
+        {
+            return;
+        }
+
+        // TAKEOVER keeps an epoch that is already the highest, and the old master could then reclaim its slots. An election raises it.
+        var deadline = _node.Now + ElectionTimeout;
+        await StartFailoverAsync(owner, "FORCE");
+        if (!hasMajority)
+        {
+            await _node.DelayAsync(ElectionStartTime);
+            await StartFailoverAsync(owner, "TAKEOVER");
+        }
+
+        while (_node.IsServerRunning && _node.Now < deadline && !(await RefreshAsync() && Myself.MasterId != owner))
+        {
+            await _node.DelayAsync(Shard.UrgentInterval);
+        }
+    }
+
+    private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
+
+    private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
+
+    /// <summary>Returns the names of some nodes. A node that hasn't announced its name is listed by ID, so that it counts as missing.</summary>
+    private List<string> GetNames(Func<ClusterNode, bool> isIncluded) =>
+        [.. View.Where(one => !one.Flags.Contains("handshake") && isIncluded(one)).Select(one => GetName(one) ?? one.Id).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>Returns whether a copy has a shard's data. A volume from before the agent has no shard ID, so its record decides.</summary>
+    private bool BelongsTo(string shard, string name, CopyStatus copy) =>
+        copy.Shard == shard
+        || (copy.Shard is null && _members.Contains(name) && !IsEmptyMaster
+            && (copy.Source is null || copy.Source == GetName(Owner ?? Myself!) || name == GetName(Owner ?? Myself!)));
+
+    /// <summary>Describes a node that has another shard's data. If it's that shard's primary, it's none of this shard's business.</summary>
+    private CopyStatus GetEmptyCopy(string name, CopyStatus copy) =>
+        new(name == _node.Name || copy.State is CopyState.Standby or CopyState.Loading ? copy.State : CopyState.Unfit, null, default, null)
+        {
+            Priority = copy.Priority,
+            Term = _members.Contains(name) && copy.Term is { } term && CanFollow(term) ? term : null,
+        };
+
+    private async Task StartFailoverAsync(string owner, string mode)
+    {
+        // A former primary may still be paused, which would block the script. If the server denies EVAL, the check is a separate command.
+        var replies = await _node.SendAsync(RedisCommand.Create("CLIENT", "UNPAUSE"), RedisCommand.Create("EVAL", FailoverScript, 0, owner, mode));
+        if (replies is [_, { IsError: true }] && await RefreshAsync() && Myself!.MasterId == owner)
+        {
+            await _node.RunAsync(RedisCommand.Create("CLUSTER", "FAILOVER", mode));
+        }
+    }
+}

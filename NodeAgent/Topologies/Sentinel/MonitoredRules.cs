@@ -1,0 +1,80 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Shards;
+using RedisLib;
+
+namespace NodeAgent.Topologies.Sentinel;
+
+/// <summary>Defines the data nodes of a Sentinel topology. The agents of the sentinels vote.</summary>
+internal sealed class MonitoredRules(Node node) : ShardRules(node)
+{
+    /// <summary>The interval at which a sentinel polls the replica that it has selected.</summary>
+    private static readonly TimeSpan SentinelPollInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time that a handover usually takes, so that it's complete just before a sentinel's poll.</summary>
+    private static readonly TimeSpan HandoverLead = TimeSpan.FromMilliseconds(120);
+
+    /// <summary>The time for a sentinel to select a replica. It first refreshes what it knows about them.</summary>
+    private static readonly TimeSpan SelectionTimeout = TimeSpan.FromSeconds(1.5);
+
+    private readonly Node _node = node;
+
+    public override IReadOnlyList<string> Voters => _node.Sentinels;
+
+    public override bool FailsOver => true;
+
+    public override bool UsesLease => true;
+
+    public override bool ObeysManualPromotion => false;
+
+    public override IEnumerable<string> StartSettings => [.. base.StartSettings, SentinelUser.Create(_node, "+role +subscribe +script|kill")];
+
+    protected override string AnnouncedHost => Instance.Announce(_node.Host.Address, _node.Settings).Host;
+
+    public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
+        IsQuorum(name => replies.Any(reply => reply.Name == name)) ? null : "waiting for a majority of the sentinels to respond";
+
+    /// <summary>Disconnects the clients, as a sentinel would, so that they look for the new primary.</summary>
+    public override Task AfterDemotionAsync() => _node.RunAsync(
+        RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal"), RedisCommand.Create("CLIENT", "KILL", "TYPE", "pubsub"));
+
+    /// <summary>Lets a sentinel select the successor, so that clients and logs see the events of an ordinary failover.</summary>
+    public override async Task<(string Successor, bool AwaitsSentinel)> PlanHandoverAsync(IReadOnlyList<NodeStatus> candidates)
+    {
+        var sentinels = await _node.Peers.AskAsync(Voters, _node.CreateRequest());
+        if (sentinels.Find(one => one is { IsReady: true, IsStopping: false }) is { } leader
+            && await SelectAsync(new(leader.Address.Host, leader.Address.Port)) is { } selected
+            && candidates.FirstOrDefault(one => Instance.Announce(one.Address, _node.Settings) == selected.Endpoint) is { } successor)
+        {
+            // Clients can't write until the sentinel has seen the promotion, so the handover ends just before its next poll.
+            var untilPoll = SentinelPollInterval - TimeSpan.FromMilliseconds(selected.GetNumber("info-refresh"));
+            await _node.DelayAsync(untilPoll > HandoverLead ? untilPoll - HandoverLead : untilPoll.Duration() + SentinelPollInterval - HandoverLead);
+            return (successor.Name, true);
+        }
+
+        return (candidates[0].Name, false);
+    }
+
+    /// <summary>Starts a failover on a sentinel, and returns the replica that it selects, or null.</summary>
+    private async Task<Instance?> SelectAsync(RedisEndpoint sentinel)
+    {
+        var (service, deadline) = (_node.Settings.ServiceName, _node.Now + SelectionTimeout);
+        if (await _node.Host.SendAsync(sentinel, [RedisCommand.Create("SENTINEL", "FAILOVER", service)], Node.ReplyTimeout) is not [{ IsError: false }])
+        {
+            return null;
+        }
+
+        while (_node.Now < deadline
+            && await _node.Host.SendAsync(sentinel, [RedisCommand.Create("SENTINEL", "REPLICAS", service)], Node.ReplyTimeout) is [var reply])
+        {
+            if (Instance.ParseAll(reply).Find(replica => replica.HasFlag("promoted")) is { } selected)
+            {
+                return selected;
+            }
+
+            await _node.DelayAsync(2 * Shard.UrgentInterval);
+        }
+
+        return null;
+    }
+}

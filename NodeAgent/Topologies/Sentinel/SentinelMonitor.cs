@@ -1,0 +1,158 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using RedisLib;
+
+namespace NodeAgent.Topologies.Sentinel;
+
+/// <summary>Keeps a sentinel's view of the topology in line with the primary's heartbeats.</summary>
+internal sealed class SentinelMonitor(Node node)
+{
+    /// <summary>The factor between the agents' epochs and the sentinels'. It leaves room for the sentinels' own increments.</summary>
+    private const long EpochScale = 1000;
+
+    /// <summary>The time after which a requested failover that hasn't happened is abandoned.</summary>
+    private static readonly TimeSpan RequestTimeout = Node.HandoverTimeout;
+
+    /// <summary>The shortest interval between two resets. A sentinel needs a moment to discover the nodes again.</summary>
+    private static readonly TimeSpan ResetInterval = TimeSpan.FromSeconds(1);
+
+    private readonly string _service = node.Settings.ServiceName;
+
+    /// <summary>The other sentinels. They are remembered, because a reset makes the sentinel forget them.</summary>
+    private List<Instance> _peers = [];
+    private (RedisEndpoint Primary, string Replica)? _selection;
+    private TimeSpan? _requestedAt;
+    private TimeSpan? _mismatchSince;
+    private TimeSpan? _resetAt;
+    private string? _resetFor;
+    private TimeSpan _termSeenAt;
+
+    /// <summary>Gets the time at which the monitored server last replied to the sentinel as a master, or null.</summary>
+    public TimeSpan? LastPong { get; private set; }
+
+    /// <summary>Gets the address that the sentinel gives to clients, or null.</summary>
+    public RedisEndpoint? Announced { get; private set; }
+
+    public int KnownSentinels { get; private set; }
+
+    private int Quorum => (node.Sentinels.Count / 2) + 1;
+
+    /// <summary>Returns the host of the replica that should replace a term's primary because someone asked for it, or null.</summary>
+    public string? GetSelected(Term term) => _selection is var (primary, replica) && primary == Announce(term.Address) ? replica : null;
+
+    /// <summary>Takes one step, and returns the reason why the sentinel isn't ready, or null.</summary>
+    /// <param name="term">The term whose heartbeats are arriving, or null.</param>
+    /// <param name="lease">The time without heartbeats after which the primary counts as failed.</param>
+    public async Task<string?> ReconcileAsync(Term? term, TimeSpan lease)
+    {
+        var sentAt = node.Now;
+        if (await node.SendAsync(Command("MASTER"), Command("GET-MASTER-ADDR-BY-NAME"), Command("REPLICAS"), Command("SENTINELS"), Command("CKQUORUM"))
+            is not [var masterReply, var address, var replicasReply, var peersReply, var quorum])
+        {
+            return "the sentinel doesn't respond";
+        }
+
+        node.HasLoaded = true;
+        if (masterReply.IsError)
+        {
+            await (term is null ? Task.CompletedTask : MonitorAsync(term));
+            return "waiting for a primary";
+        }
+
+        var (master, replicas, peers) = (new Instance(masterReply), Instance.ParseAll(replicasReply), Instance.ParseAll(peersReply));
+        (_peers, KnownSentinels) = (peers.Count > 0 ? peers : _peers, peers.Count);
+        Announced = address.IsAggregate && address.AsArray() is [var host, var port] ? new(host.AsString(), (int)port.AsInt64()) : null;
+        LastPong = master["role-reported"] == "master" ? sentAt - TimeSpan.FromMilliseconds(master.GetNumber("last-ok-ping-reply")) : null;
+        _requestedAt = master.HasFlag("force_failover") ? _requestedAt ?? node.Now : null;
+        _selection = _requestedAt is not null && replicas.Find(one => one.HasFlag("promoted")) is { } selected
+            ? (master.Endpoint, selected.Endpoint.Host)
+            : null;
+        if (term is null)
+        {
+            return node.Now - _termSeenAt > lease ? "the topology has no primary that this sentinel can reach" : quorum.IsError ? $"{quorum}" : null;
+        }
+
+        _termSeenAt = node.Now;
+        _mismatchSince = master.Endpoint == Announce(term.Address) ? null : _mismatchSince ?? node.Now;
+        if (_mismatchSince is not null)
+        {
+            await (term.AwaitsSentinel ? Task.CompletedTask : AnnounceAsync(term, master, isOverdue: node.Now - _mismatchSince > lease));
+            return node.Now - _mismatchSince > lease ? $"the sentinel doesn't monitor {term.Primary} yet" : null;
+        }
+
+        if (master.GetNumber("quorum") != Quorum || master.GetNumber("failover-timeout") != (long)node.Settings.FailoverTimeout.TotalMilliseconds)
+        {
+            await node.RunAsync(Configure());
+        }
+
+        var isComplete = term.Replicas.All(one => replicas.Exists(known => known.Endpoint == Announce(one)));
+        await RediscoverAsync(term, master, replicas, isComplete);
+        return quorum.IsError ? $"{quorum}" : isComplete ? null : "the sentinel hasn't discovered all replicas yet";
+    }
+
+    private RedisEndpoint Announce(NodeAddress address) => Instance.Announce(address, node.Settings);
+
+    private RedisCommand Command(string name) => RedisCommand.Create("SENTINEL", name, _service);
+
+    private RedisCommand Configure() => RedisCommand.Create(
+        "SENTINEL", "SET", _service,
+        "auth-user", Credentials.SentinelUser,
+        "auth-pass", SentinelUser.GetPassword(node),
+        "quorum", Quorum,
+        "down-after-milliseconds", (long)node.Settings.DetectionTime.TotalMilliseconds,
+        "failover-timeout", (long)node.Settings.FailoverTimeout.TotalMilliseconds);
+
+    private async Task MonitorAsync(Term term)
+    {
+        var primary = Announce(term.Address);
+        if (await node.RunAsync(RedisCommand.Create("SENTINEL", "MONITOR", _service, primary.Host, primary.Port, Quorum), Configure()))
+        {
+            node.Host.Log($"monitoring {term.Primary}");
+            _resetAt = node.Now;
+        }
+    }
+
+    /// <summary>Makes the sentinel switch to a primary, and publish <c>+switch-master</c>.</summary>
+    /// <remarks>
+    /// The configuration epoch follows from the term, so an agent that hears an outdated primary can't undo a newer switch. It overrides a
+    /// higher epoch only after the heartbeats have contradicted the sentinel for longer than a replaced primary could send them.
+    /// </remarks>
+    private async Task AnnounceAsync(Term term, Instance master, bool isOverdue)
+    {
+        var epoch = Math.Max(term.Start.Epoch * EpochScale, isOverdue ? master.GetNumber("config-epoch") + 1 : 0);
+        if (_peers is not [var peer, ..])
+        {
+            // A sentinel accepts a new configuration only from another sentinel.
+            await node.RunAsync(Command("REMOVE"));
+            await MonitorAsync(term);
+        }
+        else if (epoch > master.GetNumber("config-epoch") && await node.RunAsync(CreateHello(peer, Announce(term.Address), epoch)))
+        {
+            node.Host.Log($"directing clients to {term.Primary}");
+            _resetAt = node.Now;
+        }
+    }
+
+    /// <summary>Resets a sentinel that misses a replica or lists nodes that are gone. It would never forget them by itself.</summary>
+    private async Task RediscoverAsync(Term term, Instance master, List<Instance> replicas, bool isComplete)
+    {
+        var expected = $"{term.Id} {string.Join(' ', term.Replicas.Select(Announce))}";
+        var hasStaleReplica = expected != _resetFor
+            && replicas.Exists(known => known.HasFlag("s_down") && !term.Replicas.Any(one => Announce(one) == known.Endpoint));
+        var hasRemovedPeer = KnownSentinels >= node.Sentinels.Count && _peers.Exists(peer => peer.HasFlag("disconnected"));
+        var isOutdated = _requestedAt is null ? !isComplete || hasStaleReplica || hasRemovedPeer : node.Now - _requestedAt > RequestTimeout;
+        if (isOutdated && !(node.Now - _resetAt < ResetInterval))
+        {
+            (_resetAt, _resetFor) = (node.Now, hasStaleReplica ? expected : _resetFor);
+            _peers = _peers.FindAll(peer => !hasRemovedPeer || !peer.HasFlag("disconnected"));
+            var epoch = master.GetNumber("config-epoch");
+            await node.RunAsync([Command("RESET"), .. _peers.Select(peer => CreateHello(peer, master.Endpoint, epoch))]);
+        }
+    }
+
+    /// <summary>Returns the message with which another sentinel introduces itself and its configuration.</summary>
+    private RedisCommand CreateHello(Instance sender, RedisEndpoint primary, long epoch) => RedisCommand.Create(
+        "PUBLISH",
+        "__sentinel__:hello",
+        $"{sender.Endpoint.Host},{sender.Endpoint.Port},{sender["runid"]},{epoch},{_service},{primary.Host},{primary.Port},{epoch}");
+}
