@@ -1,5 +1,6 @@
 using NodeAgent.Host;
 using NodeAgent.Host.Common;
+using NodeAgent.Host.Kubernetes;
 using NodeAgent.Host.Platform;
 
 // Each command is in a separate method, so that a probe doesn't load the assemblies that only the agent needs.
@@ -9,5 +10,6 @@ return args switch
     [var directory] => NodeRunner.Run(directory),
     [var directory, "start"] => NodeRunner.Run(directory),
     [_, "leave" or "promote" or "resized", ..] => OperatorCommand.Run(args[1..]),
+    [_, "kubernetes"] => Sidecar.Run(NodeEnvironment.Get),
     _ => Output.Fail("Usage: sh SCRIPT [start|ready|alive|leave|promote|resized [SHAPE]]"),
 };

@@ -34,6 +34,11 @@ public sealed class RedisCommand
     /// <summary>Gets the number of arguments, not including the command name.</summary>
     public int ArgumentCount { get; }
 
+    /// <summary>Gets the command name and subcommand for logging. Other arguments are omitted because they may contain secrets.</summary>
+    internal string StepName => Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
+        ? $"{Name} {Encoding.UTF8.GetString(Argument(0))}"
+        : Name;
+
     /// <summary>Gets the command encoded as a RESP array of bulk strings.</summary>
     internal byte[] Wire => _wire;
 

@@ -154,7 +154,7 @@ internal sealed class AdministeredNodes : IAsyncDisposable
     /// <exception cref="RedisAdministrationException">The node rejected the command or didn't respond.</exception>
     public Task<RespValue> RunAsync(RedisEndpoint endpoint, RedisCommand command, CancellationToken cancellationToken)
     {
-        Logger.Step(endpoint, GetStepName(command));
+        Logger.Step(endpoint, command.StepName);
         return RunAsync(this[endpoint], command, cancellationToken);
     }
 
@@ -168,12 +168,12 @@ internal sealed class AdministeredNodes : IAsyncDisposable
         catch (RedisServerException exception)
         {
             throw new RedisAdministrationException(
-                $"{node.Endpoint} rejected {GetStepName(command)}: {exception.ServerMessage}", exception);
+                $"{node.Endpoint} rejected {command.StepName}: {exception.ServerMessage}", exception);
         }
         catch (RedisConnectionException exception)
         {
             throw new RedisAdministrationException(
-                $"{GetStepName(command)} failed with a connection error: {exception.Message}", exception);
+                $"{command.StepName} failed with a connection error: {exception.Message}", exception);
         }
     }
 
@@ -265,12 +265,4 @@ internal sealed class AdministeredNodes : IAsyncDisposable
             return exception.Message;
         }
     }
-
-    /// <summary>
-    /// Returns the command name and subcommand for logging. Other arguments are omitted because they may contain secrets.
-    /// </summary>
-    public static string GetStepName(RedisCommand command) =>
-        command.Name is "CLUSTER" or "SENTINEL" or "CONFIG" or "CLIENT" or "RAFT.CLUSTER" or "RAFT.NODE"
-            ? $"{command.Name} {System.Text.Encoding.UTF8.GetString(command.Argument(0))}"
-            : command.Name;
 }

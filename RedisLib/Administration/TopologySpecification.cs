@@ -2,18 +2,10 @@ using System.Collections.ObjectModel;
 
 namespace RedisLib.Administration;
 
-/// <summary>Specifies the servers that make up a topology and how to connect to them.</summary>
-public sealed record TopologySpecification
+public sealed partial record TopologySpecification
 {
     /// <summary>Gets the mode of the topology to form.</summary>
     public required RedisMode Mode { get; init; }
-
-    /// <summary>Gets the data nodes, identified by their announced addresses.</summary>
-    /// <remarks>
-    /// The first node becomes the initial master, or bootstraps the group in Raft mode. In Cluster mode, the first <see cref="Masters"/>
-    /// nodes become masters.
-    /// </remarks>
-    public required IReadOnlyList<TopologyNode> DataNodes { get; init; }
 
     /// <summary>Gets the data nodes that were in sync with each other when they last ran.</summary>
     /// <remarks>
@@ -57,12 +49,6 @@ public sealed record TopologySpecification
     /// </summary>
     public TimeSpan FailoverTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets the number of data nodes that become masters in Cluster mode. The default is 3.</summary>
-    public int Masters { get; init; } = 3;
-
-    /// <summary>Gets the password for all nodes, or <see langword="null"/> if they don't require authentication.</summary>
-    public string? Password { get; init; }
-
     /// <summary>Gets the TLS options for connections to the nodes, or <see langword="null"/> to disable TLS.</summary>
     public RedisTls? Tls { get; init; }
 
@@ -76,8 +62,3 @@ public sealed record TopologySpecification
     /// <summary>Returns the mode and the node endpoints. The password is not included.</summary>
     public override string ToString() => $"{Mode}: {string.Join(", ", DataNodes.Concat(Sentinels).Select(node => node.Endpoint))}";
 }
-
-/// <summary>Represents a server in a topology.</summary>
-/// <param name="Endpoint">The server's announced client endpoint.</param>
-/// <param name="BusPort">The cluster bus port in Cluster mode, or 0 for the default (the client port plus 10,000).</param>
-public readonly record struct TopologyNode(RedisEndpoint Endpoint, int BusPort = 0);

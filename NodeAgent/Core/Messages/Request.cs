@@ -23,6 +23,12 @@ internal enum RequestKind
 
     /// <summary>Asks the leader of a Raft group to transfer leadership to a member.</summary>
     TransferLeadership,
+
+    /// <summary>Asks a cluster's primary to hand its role to the replica that <see cref="Request.Command"/> names.</summary>
+    HandOver,
+
+    /// <summary>Asks a cluster's first node to stop moving slots for a while. The result is a success once no slot is moving.</summary>
+    PauseResharding,
 }
 
 /// <summary>Holds the hashes of the password that a node had, and of the one that it has been updated to.</summary>

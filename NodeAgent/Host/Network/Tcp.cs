@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 
 namespace NodeAgent.Host.Network;
 
@@ -23,6 +24,19 @@ internal static class Tcp
             socket.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Returns a TLS policy that trusts only these CA certificates, and never contacts another server.</summary>
+    public static X509ChainPolicy Trust(X509Certificate2Collection authorities)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(authorities);
+        return policy;
     }
 
     public static NetworkStream Wrap(Socket socket)

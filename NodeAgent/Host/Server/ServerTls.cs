@@ -3,6 +3,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Host.Network;
 
 namespace NodeAgent.Host.Server;
 
@@ -34,13 +35,7 @@ internal sealed class ServerTls
     /// <exception cref="IOException">The handshake failed.</exception>
     public async Task<Stream> AuthenticateAsync(Stream connection, CancellationToken cancellationToken)
     {
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(_authorities);
+        var policy = Tcp.Trust(_authorities);
         var stream = new SslStream(connection);
         try
         {

@@ -122,6 +122,8 @@ internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move
 
         protected override async Task StartAsync()
         {
+            await Connections.AuthorizeExportAsync(Move).ConfigureAwait(false);
+
             // The command doesn't return the name of its job, so compare the lists of jobs.
             var start = RedisCommand.Create("CLUSTER", ["MIGRATESLOTS", "SLOTSRANGE", .. Ranges, "NODE", Move.Target.Myself!.Id]);
             var replies = await Connections.RunAsync(Move.Source, [ListJobs, start, ListJobs]).ConfigureAwait(false);

@@ -224,7 +224,7 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
     /// <remarks>A replica rejects the command if its master is marked as failed, or if its cluster bus link is down.</remarks>
     private Task StartFailoverAsync(RedisEndpoint replica, CancellationToken cancellationToken)
     {
-        nodes.Logger.Step(replica, AdministeredNodes.GetStepName(Failover));
+        nodes.Logger.Step(replica, Failover.StepName);
         return AdministeredNodes.PollAsync(TrySendAsync, AdministeredNodes.FailoverTimeout, $"failover to {replica}", cancellationToken);
 
         async Task<string?> TrySendAsync(CancellationToken token)

@@ -1,6 +1,5 @@
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
-using RedisLib.Connections;
 
 namespace RedisLib.Modes.Cluster;
 
@@ -10,18 +9,10 @@ namespace RedisLib.Modes.Cluster;
 /// <param name="Nodes">The CLUSTER NODES entries, or an empty list if the cluster state query failed.</param>
 /// <param name="Role">The node's replication role, or null if the role query failed.</param>
 /// <param name="Error">The error if either query failed, or null if both succeeded.</param>
-internal sealed record ClusterNodeReport(
+internal sealed partial record ClusterNodeReport(
     RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info, IReadOnlyList<ClusterNode> Nodes, RoleReply? Role, string? Error)
 {
     public static RedisCommand InfoCommand { get; } = RedisCommand.Create("CLUSTER", "INFO");
-
-    private static readonly RedisCommand[] Queries = [InfoCommand, ClusterNodesReply.Command];
-
-    /// <summary>
-    /// Gets the state of the data on a replica that is disconnected from its master. The value is null for other nodes, or if the state is
-    /// unknown.
-    /// </summary>
-    public StaleCopy? Copy { get; init; }
 
     /// <summary>Gets the node's own entry in CLUSTER NODES, or null if the query failed.</summary>
     public ClusterNode? Myself => Nodes.FirstOrDefault(node => node.Flags.Contains("myself"));
@@ -40,31 +31,4 @@ internal sealed record ClusterNodeReport(
 
     /// <summary>Returns whether <paramref name="masters"/> is more than half of the slot owners that this node knows.</summary>
     public bool IsMajority(int masters) => masters > Nodes.Count(node => node.Slots.Count > 0) / 2;
-
-    /// <summary>
-    /// Queries cluster nodes in parallel. Replicas that are disconnected from their masters are also queried for the state of their data.
-    /// </summary>
-    /// <param name="nodes">The nodes to query.</param>
-    /// <param name="roles">The reader that queries replication roles.</param>
-    /// <param name="timeout">The time that each node has to respond.</param>
-    /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public static async Task<ClusterNodeReport[]> ReadAsync(
-        IEnumerable<NodeConnection> nodes, RoleReader roles, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        var queried = nodes.ToArray();
-        var replication = roles.ReadAsync(queried, timeout, cancellationToken);
-        var reports = await NodeQuery.RunAsync(queried, Queries, Create, timeout, cancellationToken).ConfigureAwait(false);
-        return [.. reports.Zip(
-            await replication.ConfigureAwait(false),
-            (report, role) => report with { Role = role.Role, Copy = role.Copy, Error = report.Error ?? role.Error })];
-    }
-
-    private static ClusterNodeReport Create(RedisEndpoint endpoint, NodeResponse response) => response.Error is { } problem
-        ? new ClusterNodeReport(endpoint, new Dictionary<string, string>(), [], null, problem)
-        : new ClusterNodeReport(
-            endpoint,
-            InfoReply.Parse(response.Replies[0].AsString()),
-            ClusterNodesReply.Parse(response.Replies[1].AsString(), endpoint),
-            null,
-            null);
 }

@@ -1,4 +1,3 @@
-using RedisLib.Administration;
 using RedisLib.Resp;
 
 namespace RedisLib.Modes.Cluster;
@@ -7,6 +6,18 @@ namespace RedisLib.Modes.Cluster;
 internal interface IReshardNodes
 {
     TimeProvider Time { get; }
+
+    /// <summary>Gets the memory limit of the nodes' containers, or null if there is none or it isn't known.</summary>
+    long? ContainerLimit => null;
+
+    /// <summary>Gets the ACL user with which a source authenticates to a target, or null for the default user.</summary>
+    string? TransferUser => null;
+
+    /// <summary>Returns the endpoint at which a node receives keys from <c>MIGRATE</c>.</summary>
+    RedisEndpoint GetTransferEndpoint(RedisEndpoint node) => node;
+
+    /// <summary>Lets the source of a Valkey slot migration authenticate to the target.</summary>
+    Task AuthorizeExportAsync(SlotMove move) => Task.CompletedTask;
 
     /// <summary>Queries all data nodes. The reports are in the same order as the nodes in the specification.</summary>
     /// <param name="waitForSlowNodes">Whether to wait briefly for a running node that doesn't respond at once.</param>
@@ -43,7 +54,7 @@ internal static class ReshardCommands
     /// <summary>Creates the exception for an error reply. It's permanent if the command is unavailable or the node is full.</summary>
     public static RedisAdministrationException Reject(RedisEndpoint node, RedisCommand command, RespValue error)
     {
-        var name = AdministeredNodes.GetStepName(command);
+        var name = command.StepName;
 
         // The reply to an unknown command repeats its arguments, which can include a password.
         return error.IsUnavailable()

@@ -19,9 +19,10 @@ internal sealed class KeyMigration(IReshardNodes nodes, TemporarySettings settin
     {
         // The arguments are empty or invalid, so these commands have no effect.
         var setSlot = RedisCommand.Create("CLUSTER", "SETSLOT", -1, "STABLE");
+        var migrate = CreateMigrate(move.Target.Endpoint, [], default, []);
         (ClusterNodeReport Node, RedisCommand[] Commands)[] probes =
         [
-            (move.Source, [setSlot, RedisCommand.Create("CLUSTER", "GETKEYSINSLOT", 0, 0), CreateMigrate(move.Target, [], default, null)]),
+            (move.Source, [setSlot, RedisCommand.Create("CLUSTER", "GETKEYSINSLOT", 0, 0), migrate]),
             (move.Target, [setSlot, RedisCommand.Create("SELECT", 0), RedisCommand.Create("RESTORE-ASKING", "", -1, "")]),
         ];
         foreach (var (node, commands) in probes)
@@ -104,14 +105,15 @@ internal sealed class KeyMigration(IReshardNodes nodes, TemporarySettings settin
     /// Creates a <c>MIGRATE</c> command. If an interrupted move left a key on both nodes, the source's copy replaces the target's, because
     /// that is the copy that clients use.
     /// </summary>
-    private static RedisCommand CreateMigrate(ClusterNodeReport target, IEnumerable<SizedKey> keys, TimeSpan timeout, string? password)
-    {
-        RedisArgument[] authentication = password is null ? [] : ["AUTH", password];
-        return RedisCommand.Create("MIGRATE", [
-            target.Endpoint.Host, target.Endpoint.Port, "", 0, (long)timeout.TotalMilliseconds, "REPLACE", .. authentication,
+    private static RedisCommand CreateMigrate(
+        RedisEndpoint target, IEnumerable<SizedKey> keys, TimeSpan timeout, RedisArgument[] authentication) =>
+        RedisCommand.Create("MIGRATE", [
+            target.Host, target.Port, "", 0, (long)timeout.TotalMilliseconds, "REPLACE", .. authentication,
             "KEYS", .. keys.Select(key => (RedisArgument)key.Name),
         ]);
-    }
+
+    private RedisArgument[] GetAuthentication() =>
+        password is null ? [] : nodes.TransferUser is { } user ? ["AUTH2", user, password] : ["AUTH", password];
 
     private async Task<List<int>> FindEmptyAsync(ClusterNodeReport node, IReadOnlyList<int> slots) =>
         [.. slots.Zip(await SlotContents.CountAsync(nodes, node, slots).ConfigureAwait(false))
@@ -182,7 +184,7 @@ internal sealed class KeyMigration(IReshardNodes nodes, TemporarySettings settin
         // The listing is part of the pipeline, so that it runs before the commands of clients that waited for a stalled MIGRATE.
         RedisCommand[] commands =
         [
-            CreateMigrate(move.Target, keys, timeout, password),
+            CreateMigrate(nodes.GetTransferEndpoint(move.Target.Endpoint), keys, timeout, GetAuthentication()),
             RedisCommand.Create("CLUSTER", "COUNTKEYSINSLOT", slot),
             RedisCommand.Create("CLUSTER", "GETKEYSINSLOT", slot, SlotContents.MaxListedKeys + KeysPerCommand),
         ];

@@ -1,12 +1,13 @@
 using System.Globalization;
 using RedisLib.Administration;
+using RedisLib.Resp;
 
 namespace RedisLib.Modes.Cluster;
 
 /// <summary>Interprets a node's <c>INFO</c> reply, and decides whether more data fits into its memory.</summary>
 internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<string, string> Info)
 {
-    /// <summary>The share of the memory limit that a plan can fill, in percent. The deployment scripts use the same value.</summary>
+    /// <summary>The share of the memory limit that a plan can fill, in percent.</summary>
     public const int PlannedPercent = 90;
 
     /// <summary>The share at which a running move stops. It's higher, so that a small error in an estimate doesn't stop a resize.</summary>
@@ -15,12 +16,17 @@ internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<str
     /// <summary>The share that a rollback can fill. It returns keys to a node that had them before.</summary>
     public const int RollbackPercent = 100;
 
+    /// <summary>The words that identify an error about a lack of memory.</summary>
+    public const string Shortage = "would need about";
+
     private const double BytesPerMebibyte = 1024 * 1024;
 
     public static RedisCommand Command { get; } = RedisCommand.Create("INFO");
 
-    /// <summary>Gets the lower of <c>maxmemory</c> and the machine's memory.</summary>
-    public long Limit => new[] { MaxMemory, Info.GetNumber("total_system_memory") }.Where(limit => limit > 0)
+    public long? ContainerLimit { get; init; }
+
+    /// <summary>Gets the lowest of <c>maxmemory</c>, the container's limit and the machine's memory.</summary>
+    public long Limit => new[] { MaxMemory, ContainerLimit ?? 0, Info.GetNumber("total_system_memory") }.Where(limit => limit > 0)
         .DefaultIfEmpty(long.MaxValue).Min();
 
     /// <summary>Gets the memory that the server compares with <c>maxmemory</c>.</summary>
@@ -64,14 +70,14 @@ internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<str
     /// <summary>Returns the usage of a node.</summary>
     /// <exception cref="RedisException">The node rejected the command or didn't respond.</exception>
     public static async Task<NodeUsage> ReadAsync(IReshardNodes nodes, ClusterNodeReport node) =>
-        new(node.Endpoint, InfoReply.Parse((await nodes.RunAsync(node, Command).ConfigureAwait(false)).AsString()));
+        Parse(nodes, node.Endpoint, await nodes.RunAsync(node, Command).ConfigureAwait(false));
 
     /// <summary>Returns the usage of the nodes that respond.</summary>
     public static async Task<List<NodeUsage>> TryReadAsync(IReshardNodes nodes, IEnumerable<RedisEndpoint> endpoints)
     {
         var usages = await Task.WhenAll(endpoints.Select(async node =>
             await nodes.TrySendAsync(node, Command).ConfigureAwait(false) is { IsError: false } reply
-                ? new NodeUsage(node, InfoReply.Parse(reply.AsString()))
+                ? Parse(nodes, node, reply)
                 : null)).ConfigureAwait(false);
         return [.. usages.OfType<NodeUsage>()];
     }
@@ -87,10 +93,14 @@ internal sealed record NodeUsage(RedisEndpoint Endpoint, IReadOnlyDictionary<str
 
     /// <summary>Explains why <see cref="Fits"/> is false.</summary>
     public string DescribeShortage(long bytes, long largestKeyBytes, int percent) =>
-        $"{Endpoint} would need about {Format(GetPeak(bytes, largestKeyBytes))}, but "
-        + $"{(Limit == MaxMemory ? "its maxmemory" : "the memory of its machine")} is {Format(Limit)}"
+        $"{Endpoint} {Shortage} {Format(GetPeak(bytes, largestKeyBytes))}, but "
+        + (Limit == MaxMemory ? "its maxmemory" : Limit == ContainerLimit ? "the limit of its container" : "the memory of its machine")
+        + $" is {Format(Limit)}"
         + (percent < RollbackPercent ? $", of which a resize fills at most {Format(Limit / 100 * PlannedPercent)}" : null)
         + ". Raise the limit, or delete keys first.";
+
+    private static NodeUsage Parse(IReshardNodes nodes, RedisEndpoint node, RespValue reply) =>
+        new(node, InfoReply.Parse(reply.AsString())) { ContainerLimit = nodes.ContainerLimit };
 
     private static long GetPart(string value, string name) =>
         InfoReply.Parse(value.Replace(',', '\n').Replace('=', ':')).GetNumber(name);

@@ -18,6 +18,9 @@ internal sealed class Resharding
     /// <summary>The time without progress after which a rollback can be canceled. It allows for a failover.</summary>
     private static readonly TimeSpan StuckTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>The time without progress after which resharding fails. The slowest step is the synchronization of a replica.</summary>
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(60);
+
     private readonly IReshardNodes _nodes;
     private readonly TemporarySettings _settings;
     private readonly TopologySpecification _specification;
@@ -65,17 +68,28 @@ internal sealed class Resharding
 
     private bool HasOpenSlots => _up.Exists(node => node.Myself is { MasterId: null, OpenSlots.Count: > 0 });
 
-    /// <inheritdoc cref="IClusterAdministrator.ValidateReshardAsync"/>
+    /// <summary>Throws if the slots can't move. It changes nothing.</summary>
     public async Task ValidateAsync(CancellationToken cancellationToken) =>
         await ValidateAsync(await ReadAsync(waitForSlowNodes: true, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
 
-    /// <inheritdoc cref="IClusterAdministrator.ReshardAsync"/>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Moves slots until the masters have equal shares, and the leaving nodes have none.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => RunAsync(onlyClosesSlots: false, cancellationToken);
+
+    /// <summary>Finishes the moves of the slots that are open, and starts no others.</summary>
+    public Task CloseOpenSlotsAsync(CancellationToken cancellationToken) => RunAsync(onlyClosesSlots: true, cancellationToken);
+
+    private async Task RunAsync(bool onlyClosesSlots, CancellationToken cancellationToken)
     {
         var isComplete = false;
         RedisEndpoint[] heldBefore = [.. _settings.GetChanged(TemporarySettings.EvictionPolicy)];
         try
         {
+            if (onlyClosesSlots)
+            {
+                await RunStepsAsync(plan => plan.NextBack([]), cancellationToken).ConfigureAwait(false);
+                return;
+            }
+
             await PrepareAsync(cancellationToken).ConfigureAwait(false);
             await RunStepsAsync(plan => plan.Next() ?? VerifyOnce(plan), cancellationToken).ConfigureAwait(false);
             isComplete = true;
@@ -108,7 +122,7 @@ internal sealed class Resharding
     private void Report(string step) =>
         Progress?.Report(new(_step = step, Math.Min(_moved, _total), _total) { Warnings = _history.Warnings });
 
-    private Deadline NewDeadline() => new(_nodes.Time, AdministeredNodes.StepTimeout);
+    private Deadline NewDeadline() => new(_nodes.Time, ProgressTimeout);
 
     private ReshardStep.Verify? VerifyOnce(ReshardPlan plan) => _isVerified ? null : new(plan.Masters);
 
@@ -153,7 +167,7 @@ internal sealed class Resharding
 
         // A target that is too full would evict keys, so moving slots back can be canceled only if it's stuck.
         CancellationToken GetToken() =>
-            (_isRollingBack || _history.HasSlotsToReturn) && AdministeredNodes.StepTimeout - deadline.Remaining < StuckTimeout
+            (_isRollingBack || _history.HasSlotsToReturn) && ProgressTimeout - deadline.Remaining < StuckTimeout
                 ? CancellationToken.None
                 : cancellationToken;
         while (true)
@@ -182,7 +196,7 @@ internal sealed class Resharding
             else if (deadline.HasPassed)
             {
                 throw new RedisAdministrationException(
-                    $"Resharding made no progress for {AdministeredNodes.StepTimeout.TotalSeconds:F0} s: "
+                    $"Resharding made no progress for {ProgressTimeout.TotalSeconds:F0} s: "
                     + (step is ReshardStep.Wait ? step.Description : lastError ?? step.Description));
             }
 

@@ -3,6 +3,18 @@ using System.Globalization;
 
 namespace RedisLib.Modes.Cluster;
 
+/// <summary>Keeps the original values of settings for a process that can crash, and whose nodes can restart with other values.</summary>
+internal interface ISettingsJournal
+{
+    /// <summary>Durably records the value that a setting has before it's changed, unless this run of the server has a record.</summary>
+    /// <returns>The value to restore.</returns>
+    /// <exception cref="RedisException">The value wasn't recorded.</exception>
+    Task<string> RecordAsync(RedisEndpoint node, string name, string value);
+
+    /// <summary>Returns whether a node has restarted since a setting was recorded, or null if the node didn't respond.</summary>
+    Task<bool?> HasRestartedAsync(RedisEndpoint node, string name);
+}
+
 /// <summary>Changes server settings while slots move, and restores them afterward.</summary>
 /// <param name="nodes">The connections.</param>
 /// <param name="originals">
@@ -18,6 +30,8 @@ internal sealed class TemporarySettings(IReshardNodes nodes, ConcurrentDictionar
     private const int RestoreAttempts = 3;
 
     private static readonly TimeSpan RestoreDelay = TimeSpan.FromMilliseconds(250);
+
+    public ISettingsJournal? Journal { get; init; }
 
     /// <summary>Gets the nodes on which a setting is changed.</summary>
     public IEnumerable<RedisEndpoint> GetChanged(string name) => originals.Keys.Where(key => key.Name == name).Select(key => key.Node);
@@ -57,8 +71,7 @@ internal sealed class TemporarySettings(IReshardNodes nodes, ConcurrentDictionar
             var (node, name) = setting.Key;
             for (var attempt = 0; attempt < RestoreAttempts; attempt++)
             {
-                if (await nodes.TrySendAsync(node, RedisCommand.Create("CONFIG", "SET", name, setting.Value)).ConfigureAwait(false)
-                    is { IsError: false })
+                if (await TryRestoreAsync(node, name, setting.Value).ConfigureAwait(false))
                 {
                     Keep(node, name);
                     return;
@@ -67,6 +80,12 @@ internal sealed class TemporarySettings(IReshardNodes nodes, ConcurrentDictionar
                 await nodes.DelayAsync(RestoreDelay, CancellationToken.None).ConfigureAwait(false);
             }
         }));
+
+    private async Task<bool> TryRestoreAsync(RedisEndpoint node, string name, string value) =>
+        (Journal is null ? false : await Journal.HasRestartedAsync(node, name).ConfigureAwait(false)) is { } hasRestarted
+        && (hasRestarted
+            || await nodes.TrySendAsync(node, RedisCommand.Create("CONFIG", "SET", name, value)).ConfigureAwait(false)
+                is { IsError: false });
 
     private async Task<bool> ChangeAsync(RedisEndpoint node, string name, Func<string, string> change)
     {
@@ -78,6 +97,11 @@ internal sealed class TemporarySettings(IReshardNodes nodes, ConcurrentDictionar
 
         // Save the value first, because the command can take effect even if its reply is lost.
         var isFirstChange = originals.TryAdd((node, name), current);
+        if (Journal is not null)
+        {
+            originals[(node, name)] = await Journal.RecordAsync(node, name, current).ConfigureAwait(false);
+        }
+
         var reply = (await nodes.SendAsync(node, [RedisCommand.Create("CONFIG", "SET", name, change(current))]).ConfigureAwait(false))[0];
         if (reply.IsError && isFirstChange)
         {

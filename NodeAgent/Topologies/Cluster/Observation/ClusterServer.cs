@@ -1,0 +1,66 @@
+using NodeAgent.Core;
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using RedisLib;
+using RedisLib.Administration;
+using RedisLib.Administration.Replication;
+using RedisLib.Modes.Cluster;
+using RedisLib.Slots;
+
+namespace NodeAgent.Topologies.Cluster.Observation;
+
+/// <summary>Holds what a node's server and agent have reported.</summary>
+/// <param name="Report">The server's report.</param>
+/// <param name="Myself">The server's own entry in its view.</param>
+/// <param name="Agent">The agent's status, or null if it didn't reply.</param>
+internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Myself, NodeStatus? Agent)
+{
+    private static readonly RedisCommand[] Queries =
+        [ClusterNodeReport.InfoCommand, ClusterNodesReply.Command, RedisCommand.Create("INFO", "replication")];
+
+    public string? Name => Agent?.Name ?? Myself.HostName;
+
+    public RedisEndpoint Endpoint => Report.Endpoint;
+
+    /// <summary>Returns the server's address. A node whose agent didn't reply is assumed to have the usual TLS port.</summary>
+    public NodeAddress GetAddress(int tlsPort) => Agent?.Address ?? new(Endpoint.Host, "", Endpoint.Port, Myself.BusPort, tlsPort);
+
+    /// <summary>Queries the server of an agent. Returns null if it doesn't respond or is still loading.</summary>
+    public static Task<ClusterServer?> ReadAsync(INodeHost host, NodeStatus agent) =>
+        ReadAsync(host, new(agent.Address.Host, agent.Address.Port), agent, Node.ReplyTimeout);
+
+    /// <inheritdoc cref="ReadAsync(INodeHost, NodeStatus)"/>
+    public static async Task<ClusterServer?> ReadAsync(INodeHost host, RedisEndpoint endpoint, NodeStatus? agent, TimeSpan timeout)
+    {
+        if (await host.SendAsync(endpoint, Queries, timeout) is not [{ IsError: false } info, { IsError: false } view, var replication]
+            || replication.IsError)
+        {
+            return null;
+        }
+
+        var report = new ClusterNodeReport(
+            endpoint,
+            InfoReply.Parse(info.AsString()),
+            ClusterNodesReply.Parse(view.AsString(), endpoint),
+            RoleReply.ParseInfo(replication.AsString()),
+            null);
+        return report is { Myself: { } myself, Role: not null } ? new(report, myself, agent) : null;
+    }
+
+    /// <summary>Creates the command that introduces a node. If the bus uses TLS, Redis expects the TLS port.</summary>
+    public static RedisCommand CreateMeet(NodeAddress address) =>
+        RedisCommand.Create("CLUSTER", "MEET", address.Host, address.PeerTlsPort > 0 ? address.PeerTlsPort : address.Port, address.BusPort);
+
+    public static RedisCommand CreateAddSlots(IEnumerable<SlotRange> ranges) =>
+        RedisCommand.Create("CLUSTER", ["ADDSLOTSRANGE", .. ranges.SelectMany(range => new RedisArgument[] { range.First, range.Last })]);
+
+    /// <summary>Returns whether this server has completed its handshake with another one, at that server's current address.</summary>
+    public bool Knows(ClusterServer other) => other.Myself.Id == Myself.Id
+        || Report.Nodes.Any(entry => entry.Id == other.Myself.Id && entry.Endpoint == other.Endpoint);
+
+    /// <summary>Runs commands on the server, and returns the first error, or null if there is none.</summary>
+    public async Task<string?> RunAsync(INodeHost host, params RedisCommand[] commands) =>
+        await host.SendAsync(Endpoint, commands, Node.ReplyTimeout) is not { } replies
+            ? $"{Name} didn't respond"
+            : replies.Where(reply => reply.IsError).Select(reply => reply.AsString()).FirstOrDefault();
+}

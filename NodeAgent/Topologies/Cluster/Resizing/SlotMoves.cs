@@ -1,0 +1,131 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
+using NodeAgent.Topologies.Cluster.Observation;
+using RedisLib.Modes.Cluster;
+
+namespace NodeAgent.Topologies.Cluster.Resizing;
+
+/// <summary>Starts, pauses and resumes the slot moves of a resize. Only the first node uses it.</summary>
+/// <param name="node">This node.</param>
+/// <param name="handOver">Asks a master to hand its role to a replica.</param>
+internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResult>> handOver)
+{
+    /// <summary>
+    /// The file that exists from the start of a move until its end. Without it, open slots and an uneven distribution are left alone,
+    /// because an operator may be moving slots.
+    /// </summary>
+    private const string MarkerFile = "resharding";
+
+    /// <summary>A file that version 0.7 kept during a move.</summary>
+    private const string TimeoutFile = "resharding-timeout-v1";
+
+    /// <summary>The time for which no move starts after a request to pause. The node that asked has begun its handover by then.</summary>
+    private static readonly TimeSpan PauseTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>The interval between attempts of a blocked move. Each one can read the size of every key.</summary>
+    private static readonly TimeSpan BlockedInterval = TimeSpan.FromSeconds(10);
+
+    private readonly SettingsFile _settings = new(node);
+    private readonly UnownedSlots _unowned = new(node);
+    private (TopologyShape Shape, TimeSpan Until, string Reason)? _block;
+    private TimeSpan _pausedUntil;
+    private bool _isRunning;
+    private bool _isHandingOver;
+
+    public bool IsUnfinished { get; private set; } = node.Host.Files.Read(MarkerFile) is not null;
+
+    /// <summary>Gets the node that still has a temporary setting, or null.</summary>
+    public string? UnrestoredNode => _settings.Settings is [var first, ..] ? first.Node : null;
+
+    private string? PauseReason => node.Now < _pausedUntil ? "pausing the slot move, because a primary is about to fail over" : null;
+
+    /// <summary>Stops the moves for a while, and returns whether none is running. A replica doesn't know its master's open slots.</summary>
+    public bool Pause()
+    {
+        _pausedUntil = _isHandingOver ? _pausedUntil : node.Now + PauseTime;
+        return _isHandingOver || !_isRunning;
+    }
+
+    /// <summary>Cleans up after an interrupted move. Returns what it did, or null if there was nothing that it could do.</summary>
+    public async Task<string?> RecoverAsync(ClusterSurvey survey)
+    {
+        await _settings.RestoreAsync(survey, except: IsUnfinished ? TemporarySettings.EvictionPolicy : null);
+        if (!IsUnfinished)
+        {
+            return null;
+        }
+
+        return !survey.IsCovered ? await _unowned.AssignAsync(survey)
+            : !HasOpenSlots(survey) ? null
+            : await RunAsync(survey, shards: 1, (run, token) => run.CloseOpenSlotsAsync(token), () => null)
+                ?? "finished an interrupted slot move";
+    }
+
+    /// <summary>Moves slots until a number of shards have equal shares. Returns why it didn't finish, or null if it did.</summary>
+    /// <param name="survey">The nodes.</param>
+    /// <param name="shape">The shape that the survey was made for. The move is canceled if it changes.</param>
+    /// <param name="shards">The number of shards.</param>
+    /// <param name="announce">Receives the description of a step that takes long.</param>
+    public async Task<string?> MoveAsync(ClusterSurvey survey, TopologyShape shape, int shards, Action<string> announce)
+    {
+        string? GetInterruption() => node.Shape == shape ? PauseReason : "canceled a slot move, because the size has changed";
+        if (HasOpenSlots(survey))
+        {
+            return "a hash slot is open, but this resize didn't open it. Finish its move, or close it with CLUSTER SETSLOT.";
+        }
+
+        if ((GetInterruption() ?? await RunAsync(survey, shards, (run, token) => run.ValidateAsync(token), GetInterruption)
+            ?? GetInterruption()) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        IsUnfinished = IsUnfinished || await node.Host.Files.SaveAsync(MarkerFile, "");
+        if (!IsUnfinished)
+        {
+            return $"failed to create the file {MarkerFile}. Check that the volume of {node.Name} has free space.";
+        }
+
+        announce($"distributing the hash slots over {shards} shards");
+        if (await RunAsync(survey, shards, (run, token) => run.RunAsync(token), GetInterruption) is { } error)
+        {
+            return error;
+        }
+
+        IsUnfinished = !await node.Host.Files.DeleteAsync(TimeoutFile) || !await node.Host.Files.DeleteAsync(MarkerFile);
+        return IsUnfinished ? $"failed to delete the file {MarkerFile}" : null;
+    }
+
+    private static bool HasOpenSlots(ClusterSurvey survey) =>
+        survey.Servers.Any(server => server.Myself is { MasterId: null, OpenSlots.Count: > 0 });
+
+    private async Task<string?> RunAsync(
+        ClusterSurvey survey, int shards, Func<Resharding, CancellationToken, Task> start, Func<string?> getInterruption)
+    {
+        if (_block is { } block && block.Shape == node.Shape && node.Now < block.Until)
+        {
+            return block.Reason;
+        }
+
+        var (run, shape) = (new ReshardRun(node, survey, _settings, replica => HandOverAsync(survey, replica)), node.Shape);
+        _isRunning = true;
+        var error = await run.RunAsync(shards, start, getInterruption);
+        _isRunning = false;
+        _block = run.IsBlocked ? (shape, node.Now + BlockedInterval, error!) : null;
+        return error;
+    }
+
+    private async Task<string?> HandOverAsync(ClusterSurvey survey, ClusterNodeReport replica)
+    {
+        if (survey.FindById(replica.Myself!.MasterId)?.Name is not { } master || survey.FindById(replica.Myself.Id)?.Name is not { } name)
+        {
+            return $"{replica.Endpoint} is no longer a replica";
+        }
+
+        _isHandingOver = true;
+        var result = await handOver(master, name);
+        _isHandingOver = false;
+        return result.IsSuccess ? null : result.Message;
+    }
+}
