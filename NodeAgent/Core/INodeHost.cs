@@ -121,6 +121,8 @@ internal interface IAgent
 
     Task<NodeStatus> HandleAsync(Request request);
 
-    /// <summary>Reports that another agent closed or reset an established connection, in either direction. A timeout doesn't count.</summary>
+    /// <summary>
+    /// Reports that another agent closed or reset an established connection, in either direction. A timeout doesn't count.
+    /// </summary>
     void OnDisconnected(string node);
 }

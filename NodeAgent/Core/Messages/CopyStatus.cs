@@ -89,7 +89,9 @@ internal sealed record Term(string Id, string Shard, string Primary, NodeAddress
     /// <summary>Gets the position just after the primary's latest write.</summary>
     public Position LastWrite { get; init; }
 
-    /// <summary>Gets a value indicating whether the primary has paused writes to exit, so that <see cref="LastWrite"/> won't change.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the primary has paused writes to exit, so that <see cref="LastWrite"/> won't change.
+    /// </summary>
     public bool IsPaused { get; init; }
 
     /// <summary>Gets a value indicating whether a sentinel is about to announce this primary, so that agents shouldn't yet.</summary>

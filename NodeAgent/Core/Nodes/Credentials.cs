@@ -3,7 +3,9 @@ using System.Text;
 
 namespace NodeAgent.Core.Nodes;
 
-/// <summary>Defines the ACL users with which nodes authenticate. The password of each is the secret that is derived from its name.</summary>
+/// <summary>
+/// Defines the ACL users with which nodes authenticate. The password of each is the secret that is derived from its name.
+/// </summary>
 internal static class Credentials
 {
     /// <summary>The user of the agents. A Raft group replicates its users, so its agents use the default user instead.</summary>

@@ -83,8 +83,8 @@ internal sealed class Persistence(Node node)
 
         if (!_hasRequestedFiles)
         {
-            _hasRequestedFiles = Configured == StorageFormat.None || await node.RunAsync(
-                Configured == StorageFormat.Aof ? RedisCommand.Create("CONFIG", "SET", "appendonly", "yes") : RedisCommand.Create("BGSAVE"));
+            _hasRequestedFiles = Configured == StorageFormat.None
+                || await node.RunAsync(Configured == StorageFormat.Aof ? SetAppendOnly("yes") : RedisCommand.Create("BGSAVE"));
             return false;
         }
 
@@ -107,12 +107,14 @@ internal sealed class Persistence(Node node)
     public async Task<bool> SetAsideAsync(string directory) =>
         await MoveAofAsync(directory) && await Files.MoveAsync(Snapshot, $"{directory}/{Snapshot}");
 
+    private static RedisCommand SetAppendOnly(string value) => RedisCommand.Create("CONFIG", "SET", "appendonly", value);
+
     private static bool IsWritingFiles(IReadOnlyDictionary<string, string> info) =>
         info.GetNumber("rdb_bgsave_in_progress") + info.GetNumber("aof_rewrite_in_progress") + info.GetNumber("aof_rewrite_scheduled") > 0;
 
     /// <summary>Stops appending, and moves the AOF away, so that turning it on again doesn't bring back outdated data.</summary>
     private async Task<bool> TurnOffAofAsync() =>
-        await node.RunAsync(RedisCommand.Create("CONFIG", "SET", "appendonly", "no")) && await MoveAofAsync("replaced");
+        await node.RunAsync(SetAppendOnly("no")) && await MoveAofAsync("replaced");
 
     private async Task<bool> MoveAofAsync(string directory) =>
         (GetAofTime() is null && Files.GetWriteTime(Snapshot) is null || await Files.DeleteAsync(directory))

@@ -15,7 +15,9 @@ internal abstract class Role
     /// <exception cref="StartException">The server can't start.</exception>
     public virtual Task<IReadOnlyList<string>> PrepareAsync() => Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>Maintains the node until <see cref="Node.IsActive"/> is false. If the server still runs, then hands over its role.</summary>
+    /// <summary>
+    /// Maintains the node until <see cref="Node.IsActive"/> is false. If the server still runs, then hands over its role.
+    /// </summary>
     public abstract Task RunAsync();
 
     /// <summary>Records the server's exit, and returns whether to start it again even if it never finished starting.</summary>

@@ -21,7 +21,9 @@ internal enum NodeKind
 /// <remarks>Hosting compiles this file too.</remarks>
 internal sealed record AgentSettings
 {
-    /// <summary>The placeholders in <see cref="Configuration"/> for the node's IP address, its announced host and the node secret.</summary>
+    /// <summary>
+    /// The placeholders in <see cref="Configuration"/> for the node's IP address, its announced host and the node secret.
+    /// </summary>
     public const string AddressToken = "@address@";
     public const string HostToken = "@host@";
     public const string SecretToken = "@secret@";

@@ -19,13 +19,14 @@ internal sealed class BallotFile
     private int _version;
     private int _savedVersion;
 
+    /// <summary>Reads the file, if it exists.</summary>
     /// <exception cref="StartException">The file is damaged.</exception>
     public BallotFile(IDataDirectory files)
     {
         _files = files;
         try
         {
-            foreach (var line in (files.Read(FileName) ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            foreach (var line in (files.Read(FileName) ?? "").Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
             {
                 Read(line.Split(' '));
             }

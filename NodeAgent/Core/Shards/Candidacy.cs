@@ -32,7 +32,9 @@ internal sealed class Candidacy(Shard shard)
             : decision;
     }
 
-    /// <summary>Claims the next epoch after a survey. Returns null if the replies show that this node must not become the primary.</summary>
+    /// <summary>
+    /// Claims the next epoch after a survey. Returns null if the replies show that this node must not become the primary.
+    /// </summary>
     public async Task<Promotion?> ClaimAsync(Decision.Claim surveyed, TimeSpan waited)
     {
         // A primary that resumes alone must not outrank a node that an operator has promoted in the meantime.
@@ -66,7 +68,8 @@ internal sealed class Candidacy(Shard shard)
         var replies = await AskAsync();
         if (Evaluate(replies, TimeSpan.Zero).Running is { } term && !canReplaceRunning)
         {
-            return (null, $"{term.Primary} is running as the primary. To fail over without a loss, run '{_node.Settings.Launcher} leave' there.");
+            return (null, $"{term.Primary} is running as the primary. "
+                + $"To fail over without a loss, run '{_node.Settings.Launcher} leave' there.");
         }
 
         return Rules.GetPromotionBlocker(replies, isForced: true) is { } blocker ? (null, blocker)
@@ -108,7 +111,7 @@ internal sealed class Candidacy(Shard shard)
     private Election Evaluate(List<NodeStatus> replies, TimeSpan waited)
     {
         // A node whose machine responds isn't down. It may run another version, and may be the primary.
-        var isDown = !Rules.Members.Any(name => !replies.Exists(reply => reply.Name == name) && _node.Host.ExplainFailure(name) is not null);
+        var isDown = Rules.Members.Except(replies.Select(reply => reply.Name)).All(name => _node.Host.ExplainFailure(name) is null);
         var election = new Election(_node.Name, replies, Rules.Members, Rules.Voters)
         {
             FailsOver = Rules.FailsOver,
@@ -132,8 +135,8 @@ internal sealed class Candidacy(Shard shard)
         // The floor keeps this node from resuming with older files, if it crashes before it has saved the data that it has now.
         var claim = (_newest with { Epoch = epoch, Primary = _node.Name })
             .Raise(shard.Copy is { IsSaved: false } copy && copy.Shard == _id ? [new(_node.Name, copy.Position)] : []);
-        var request = _node.CreateRequest(RequestKind.Claim) with { Shard = _id, Ballot = claim, Replaces = _newest.Epoch, IsForced = isForced };
-        return await shard.AskAllAsync(request, _newest.Primary);
+        var request = _node.CreateRequest(RequestKind.Claim) with { Shard = _id, Ballot = claim, Replaces = _newest.Epoch };
+        return await shard.AskAllAsync(request with { IsForced = isForced }, _newest.Primary);
     }
 
     private async Task<Promotion?> PromoteAsync(long epoch, Ballot before, List<NodeStatus> replies, bool isForced)

@@ -143,7 +143,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     private async Task<bool> SaveAsync(string validity, bool isRejoining = true)
     {
-        var (shard, record) = (Shard, new CopyRecord(Position.Epoch, Source, Position.Offset, CopyRecord.Confirmed, persistence.Current, validity));
+        var shard = Shard;
+        var record = new CopyRecord(Position.Epoch, Source, Position.Offset, CopyRecord.Confirmed, persistence.Current, validity);
 
         // The two files can't change together, so the record describes nothing while the shard changes.
         if (ballots.Shard is not null && ballots.Shard != shard && !await ForgetAsync())

@@ -51,13 +51,15 @@ internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, stri
     public Integrity GetIntegrity(string bootId) =>
         Validity is Stopped or Always ? Integrity.Whole : Validity == bootId ? Integrity.Probable : Integrity.Partial;
 
-    public override string ToString() => $"{Epoch} {Primary ?? Unknown} {Offset} {Kind} {Storage.ToString().ToLowerInvariant()} {Validity}\n";
+    public override string ToString() =>
+        $"{Epoch} {Primary ?? Unknown} {Offset} {Kind} {Storage.ToString().ToLowerInvariant()} {Validity}\n";
 
     private static CopyRecord Parse(string text) =>
-        text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [var first, var primary, var third, var kind, var fifth, var validity]
+        text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+            is [var first, var primary, var third, var kind, var fifth, var validity]
         && long.TryParse(first, out var epoch)
         && long.TryParse(third, out var offset)
         && Enum.TryParse<StorageFormat>(fifth, ignoreCase: true, out var storage)
             ? new(epoch, primary == Unknown ? null : primary, offset, kind, storage, validity)
-            : throw new StartException($"the file {FileName} is damaged. Delete it, and the node's data then ranks below the other copies.");
+            : throw new StartException($"the file {FileName} is damaged. If you delete it, the node's data ranks below other copies.");
 }

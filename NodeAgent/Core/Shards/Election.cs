@@ -7,7 +7,7 @@ internal abstract record Decision
 {
     public sealed record Follow(Term Term) : Decision;
 
-    /// <param name="Reason">What the node is waiting for.</param>
+    /// <summary>Waits for a step of another node.</summary>
     public sealed record Wait(string Reason) : Decision;
 
     /// <summary>Waits for nodes that may have writes that no reachable node has.</summary>
@@ -15,6 +15,7 @@ internal abstract record Decision
     /// <param name="Best">The node that an operator should promote instead, or null if none can be promoted.</param>
     public sealed record WaitForData(IReadOnlyList<string> Nodes, string? Best) : Decision;
 
+    /// <summary>Claims the primary's role.</summary>
     /// <param name="IsAlone">Whether the last primary resumes without a quorum.</param>
     public sealed record Claim(bool IsAlone = false) : Decision;
 }
@@ -92,7 +93,7 @@ internal sealed class Election
         }
 
         var (missing, best) = (Missing, Choose(_copies));
-        var chosen = Choose(_copies.FindAll(one => one.Copy is { State: not CopyState.Unfit } copy && (copy.Priority > 0 || IsOrigin(one))));
+        var chosen = Choose(_copies.FindAll(one => one.Copy!.State != CopyState.Unfit && (one.Copy.Priority > 0 || IsOrigin(one))));
         if (chosen is null)
         {
             return new Decision.WaitForData(missing.Count > 0 ? missing : [best!.Name], Best: null);
@@ -100,7 +101,7 @@ internal sealed class Election
 
         var isAlone = chosen.Name == Ballot.Primary && IsOrigin(chosen) && missing.All(Dispensable.Contains);
         var hasQuorum = missing.Count == 0 || IsMajority(vote => vote is { Ballot.Epoch: > 0, IsUnsaved: false });
-        var isNewest = missing.Count == 0 && (ReferenceEquals(chosen, best) || best!.Copy!.Position.Epoch + best.Copy.Position.Offset == 0);
+        var isNewest = missing.Count == 0 && (ReferenceEquals(chosen, best) || best!.Copy!.Position == default);
         if (!AcceptsLoss && !((hasQuorum || isAlone) && (isNewest || IsEligible(chosen))))
         {
             return new Decision.WaitForData(missing.Count > 0 ? missing : [best!.Name], chosen.Name);
@@ -126,7 +127,8 @@ internal sealed class Election
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);
         return isLost ? null
-            : FailsOver || Find(name) is not null ? new Decision.Wait($"waiting for {name} to respond, or for a majority to consider it failed")
+            : FailsOver || Find(name) is not null
+                ? new Decision.Wait($"waiting for {name} to respond, or for a majority to consider it failed")
             : new Decision.WaitForData([name], chosen.Name);
     }
 
@@ -163,7 +165,8 @@ internal sealed class Election
     /// A replica that stopped early relies on the primary to record what it missed. That's certain only if the voters kept running.
     /// </remarks>
     private bool IsEligible(NodeStatus node) =>
-        _hasFloors && node.Copy!.Position.Epoch > 0 && HasReachedFloor(node) && (!node.Copy.LeftEarly || IsMajority(vote => vote.IsWitness));
+        _hasFloors && node.Copy!.Position.Epoch > 0 && HasReachedFloor(node)
+        && (!node.Copy.LeftEarly || IsMajority(vote => vote.IsWitness));
 
     private bool HasReachedFloor(NodeStatus node) => node.Copy!.Position >= Ballot.GetFloor(node.Name);
 

@@ -20,7 +20,8 @@ internal sealed class Followers(Shard shard)
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
 
     /// <summary>Gets the last replies of the nodes that are responding.</summary>
-    public IEnumerable<NodeStatus> Statuses => _followers.Values.Where(one => !IsAbsent(one)).Select(one => one.Status).OfType<NodeStatus>();
+    public IEnumerable<NodeStatus> Statuses =>
+        _followers.Values.Where(one => !IsAbsent(one)).Select(one => one.Status).OfType<NodeStatus>();
 
     /// <summary>Gets the addresses of the replicas that are connected.</summary>
     public IReadOnlyList<NodeAddress> Replicas => [.. _followers.Values.Where(IsLinked).Select(one => one.Status!.Address)];
@@ -29,8 +30,9 @@ internal sealed class Followers(Shard shard)
     public long RivalEpoch { get; set; }
 
     /// <summary>Gets the time at which the latest heartbeat that a quorum has accepted was sent, or null if there is none.</summary>
-    public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending().FirstOrDefault(
-        time => time is not null && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
+    public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending()
+        .FirstOrDefault(time => time is not null
+            && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
 
     /// <summary>Starts to send heartbeats to a node outside the shape that is still replicating.</summary>
     public void Add(string name) => Get(name);

@@ -79,7 +79,8 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
         var (term, members) = (primary.Term, shard.Rules.Members);
         var floors = members.Where(name => name != _node.Name).Select(name => KeyValuePair.Create(name, term.LastWrite));
         var notice = _node.CreateRequest(RequestKind.Notice) with { Shard = term.Shard, Ballot = Ballot.Empty.Raise(floors) };
-        await Task.WhenAll(shard.AskAllAsync(notice), _node.Peers.AskAsync(shard.Rules.Observers.Except(members).Except(shard.Rules.Voters), notice));
+        var observers = shard.Rules.Observers.Except(members).Except(shard.Rules.Voters);
+        await Task.WhenAll(shard.AskAllAsync(notice), _node.Peers.AskAsync(observers, notice));
     }
 
     private static bool CanSucceed(NodeStatus node) =>

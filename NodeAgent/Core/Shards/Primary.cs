@@ -117,7 +117,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         }
 
         // The nodes that have accepted another claim refuse, so a quorum of acceptances proves that the other claim failed.
-        var claim = shard.Ballots[id] with { Epoch = shard.CreateEpoch(Math.Max(newest.Epoch, Followers.RivalEpoch)), Primary = _node.Name };
+        var epoch = shard.CreateEpoch(Math.Max(newest.Epoch, Followers.RivalEpoch));
+        var claim = shard.Ballots[id] with { Epoch = epoch, Primary = _node.Name };
         replies = await shard.AskAllAsync(
             _node.CreateRequest(RequestKind.Claim) with { Shard = id, Ballot = claim, Replaces = current, IsForced = isForced });
         if (IsOver || !(isForced || Rules.IsQuorum(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true)))
@@ -155,7 +156,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             return;
         }
 
-        var awaitsSentinel = Term.AwaitsSentinel && _node.Now < shard.SentinelDeadline && !Followers.Statuses.Any(one => one.Vote!.IsAnnounced);
+        var awaitsSentinel = Term.AwaitsSentinel && _node.Now < shard.SentinelDeadline
+            && !Followers.Statuses.Any(one => one.Vote!.IsAnnounced);
         Term = Term with { Replicas = Followers.Replicas, AwaitsSentinel = awaitsSentinel };
         Followers.Send(Term);
         shard.Problem = await OpenAsync(server, isRecorded);
@@ -220,7 +222,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         var hash = key == _replicaKey ? null : Credentials.Hash(shard.GetReplicaPassword(Term));
         var isAllowed = hash is null || await _node.RunAsync(
             RemoveReplicaUser,
-            RedisCommand.Create("ACL", "SETUSER", Credentials.ReplicaUser, "on", $"#{hash}", "+psync", "+sync", "+replconf", "+ping", "+info"));
+            RedisCommand.Create(
+                "ACL", "SETUSER", Credentials.ReplicaUser, "on", $"#{hash}", "+psync", "+sync", "+replconf", "+ping", "+info"));
         _replicaKey = isAllowed ? key : null;
         return isAllowed;
     }

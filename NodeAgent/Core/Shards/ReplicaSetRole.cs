@@ -15,8 +15,9 @@ internal class ReplicaSetRole(Node node, ShardRules rules) : ShardRole(node, rul
         return problem ?? (term!.Replicas.Count == _node.Servers.Count - 1 ? null : "waiting for the removed nodes to leave");
     }
 
-    public override async Task<string?> WithdrawAsync() =>
-        Shard.State is CopyState.Primary or CopyState.Candidate ? "failing over to a node that remains" : (await CheckMembersAsync()).Problem;
+    public override async Task<string?> WithdrawAsync() => Shard.State is CopyState.Primary or CopyState.Candidate
+        ? "failing over to a node that remains"
+        : (await CheckMembersAsync()).Problem;
 
     /// <summary>Returns the term of the remaining nodes' primary, or the reason why they can't do without the others yet.</summary>
     private async Task<(string? Problem, Term? Term)> CheckMembersAsync()
@@ -36,8 +37,8 @@ internal class ReplicaSetRole(Node node, ShardRules rules) : ShardRole(node, rul
             {
                 null => $"waiting for {name} to respond",
                 { Copy: { IsLinked: false, Term: null, Source: { } source } } when term is null && !_node.Servers.Contains(source) =>
-                    $"the primary, {source}, stopped before it could fail over. Restore the previous size, or accept the loss of its latest "
-                    + $"writes and run '{_node.Settings.Launcher} promote' on a replica.",
+                    $"the primary, {source}, stopped before it could fail over. Restore the previous size, or accept the loss of its "
+                    + $"latest writes and run '{_node.Settings.Launcher} promote' on a replica.",
                 { IsReady: true, Copy: { IsLinked: true } or { Term: not null } } one =>
                     one.Copy.Source == term?.Primary ? null : $"waiting for {one.Copy.Source} to fail over",
                 _ => $"waiting for {name} to synchronize",

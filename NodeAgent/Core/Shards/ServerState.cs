@@ -52,7 +52,9 @@ internal sealed class ServerState
     /// <summary>Gets a value that changes with every write. The offset also advances with pings and published messages.</summary>
     public (long Count, long SaveTime) Changes { get; }
 
-    /// <summary>Gets a value indicating whether the AOF is being rewritten. After a full synchronization, it's outdated until then.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the AOF is being rewritten. After a full synchronization, it's outdated until then.
+    /// </summary>
     public bool IsRewriting { get; }
 
     public bool HasDiskError { get; }

@@ -71,7 +71,8 @@ internal class ShardRole : Role
         // The replicas take over at once, instead of waiting for the detection time.
         if (Shard.Copy is { Shard: { } id } && Shard.Copy.Source == _node.Name && !_node.IsStopping)
         {
-            await _node.Peers.AskAsync(Shard.Rules.Members, _node.CreateRequest(RequestKind.Notice) with { Shard = id, Ballot = Ballot.Empty });
+            var notice = _node.CreateRequest(RequestKind.Notice) with { Shard = id, Ballot = Ballot.Empty };
+            await _node.Peers.AskAsync(Shard.Rules.Members, notice);
         }
 
         return wasLoading && Persistence.IsDamaged(exit) && await DiscardDamagedFilesAsync();
@@ -304,8 +305,7 @@ internal class ShardRole : Role
         {
             var changed = _node.Changed.Next;
             var replies = await _node.Peers.AskAsync(_node.Servers, _node.CreateRequest());
-            if (replies.Find(one => one is { IsReady: true, Copy.Term: { } term } && term.Shard == (Shard.Copy.Shard ?? ShardRules.OnlyShard))
-                is { } primary)
+            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == (Shard.Copy.Shard ?? ShardRules.OnlyShard)) is { } primary)
             {
                 _node.Host.Log($"moving the files to the directory '{DamagedDirectory}', and copying the data from {primary.Name}");
                 return await Shard.Copy.ForgetAsync() && await Shard.Persistence.SetAsideAsync(DamagedDirectory);

@@ -32,7 +32,12 @@ internal sealed class Voter(Node node, BallotFile ballots)
     {
         var shard = request.Shard!;
         var (before, contact) = (ballots[shard], _contacts.GetValueOrDefault(shard));
-        var vote = new Vote(before) { Primary = GetView(contact), IsWitness = contact?.Term is not null, IsClosed = contact?.IsClosed == true };
+        var vote = new Vote(before)
+        {
+            Primary = GetView(contact),
+            IsWitness = contact?.Term is not null,
+            IsClosed = contact?.IsClosed == true,
+        };
         if (request.Ballot is not { } ballot)
         {
             return vote with { IsUnsaved = !ballots.IsSaved };

@@ -22,7 +22,8 @@ internal sealed class WriteGate(Node node)
     private int _sent;
     private int _confirmed;
 
-    public static IReadOnlyList<string> ClosedSettings { get; } = [$"{ReplicasSetting} {UnreachableReplicas}", $"{LagSetting} {DefaultLag}"];
+    public static IReadOnlyList<string> ClosedSettings { get; } =
+        [$"{ReplicasSetting} {UnreachableReplicas}", $"{LagSetting} {DefaultLag}"];
 
     public bool IsOpen => _isOpen && _confirmed == _sent;
 

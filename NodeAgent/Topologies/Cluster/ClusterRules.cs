@@ -10,7 +10,9 @@ namespace NodeAgent.Topologies.Cluster;
 /// <remarks>The cluster detects failures and decides which master a replica has. A replica starts an election only when told to.</remarks>
 internal sealed class ClusterRules(Node node) : ShardRules(node)
 {
-    /// <summary>Starts a failover only if the replica still has the expected master. A resize can give it another one at any time.</summary>
+    /// <summary>
+    /// Starts a failover only if the replica still has the expected master. A resize can give it another one at any time.
+    /// </summary>
     private const string FailoverScript = """
         if not redis.call('cluster', 'nodes'):find('myself,slave%S* ' .. ARGV[1]) then return 'SKIPPED' end
         return redis.call('cluster', 'failover', ARGV[2])
@@ -161,9 +163,16 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
 
-    /// <summary>Returns the names of some nodes. A node that hasn't announced its name is listed by ID, so that it counts as missing.</summary>
+    /// <summary>
+    /// Returns the names of some nodes. A node that hasn't announced its name is listed by ID, so that it counts as missing.
+    /// </summary>
     private List<string> GetNames(Func<ClusterNode, bool> isIncluded) =>
-        [.. View.Where(one => !one.Flags.Contains("handshake") && isIncluded(one)).Select(one => GetName(one) ?? one.Id).Distinct().Order(StringComparer.Ordinal)];
+    [
+        .. View.Where(one => !one.Flags.Contains("handshake") && isIncluded(one))
+            .Select(one => GetName(one) ?? one.Id)
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>Returns whether a copy has a shard's data. A volume from before the agent has no shard ID, so its record decides.</summary>
     private bool BelongsTo(string shard, string name, CopyStatus copy) =>
@@ -182,7 +191,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     private async Task StartFailoverAsync(string owner, string mode)
     {
         // A former primary may still be paused, which would block the script. If the server denies EVAL, the check is a separate command.
-        var replies = await _node.SendAsync(RedisCommand.Create("CLIENT", "UNPAUSE"), RedisCommand.Create("EVAL", FailoverScript, 0, owner, mode));
+        var replies = await _node.SendAsync(
+            RedisCommand.Create("CLIENT", "UNPAUSE"), RedisCommand.Create("EVAL", FailoverScript, 0, owner, mode));
         if (replies is [_, { IsError: true }] && await RefreshAsync() && Myself!.MasterId == owner)
         {
             await _node.RunAsync(RedisCommand.Create("CLUSTER", "FAILOVER", mode));

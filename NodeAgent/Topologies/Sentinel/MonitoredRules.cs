@@ -2,6 +2,7 @@ using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
 using RedisLib;
+using RedisLib.Resp;
 
 namespace NodeAgent.Topologies.Sentinel;
 
@@ -27,7 +28,8 @@ internal sealed class MonitoredRules(Node node) : ShardRules(node)
 
     public override bool ObeysManualPromotion => false;
 
-    public override IEnumerable<string> StartSettings => [.. base.StartSettings, SentinelUser.Create(_node, "+role +subscribe +script|kill")];
+    public override IEnumerable<string> StartSettings =>
+        [.. base.StartSettings, SentinelUser.Create(_node, "+role +subscribe +script|kill")];
 
     protected override string AnnouncedHost => Instance.Announce(_node.Host.Address, _node.Settings).Host;
 
@@ -47,8 +49,9 @@ internal sealed class MonitoredRules(Node node) : ShardRules(node)
             && candidates.FirstOrDefault(one => Instance.Announce(one.Address, _node.Settings) == selected.Endpoint) is { } successor)
         {
             // Clients can't write until the sentinel has seen the promotion, so the handover ends just before its next poll.
-            var untilPoll = SentinelPollInterval - TimeSpan.FromMilliseconds(selected.GetNumber("info-refresh"));
-            await _node.DelayAsync(untilPoll > HandoverLead ? untilPoll - HandoverLead : untilPoll.Duration() + SentinelPollInterval - HandoverLead);
+            var untilPoll = SentinelPollInterval
+                - TimeSpan.FromMilliseconds(Math.Min(selected.GetNumber("info-refresh"), SentinelPollInterval.TotalMilliseconds));
+            await _node.DelayAsync(untilPoll - HandoverLead + (untilPoll > HandoverLead ? TimeSpan.Zero : SentinelPollInterval));
             return (successor.Name, true);
         }
 
@@ -58,14 +61,16 @@ internal sealed class MonitoredRules(Node node) : ShardRules(node)
     /// <summary>Starts a failover on a sentinel, and returns the replica that it selects, or null.</summary>
     private async Task<Instance?> SelectAsync(RedisEndpoint sentinel)
     {
-        var (service, deadline) = (_node.Settings.ServiceName, _node.Now + SelectionTimeout);
-        if (await _node.Host.SendAsync(sentinel, [RedisCommand.Create("SENTINEL", "FAILOVER", service)], Node.ReplyTimeout) is not [{ IsError: false }])
+        Task<IReadOnlyList<RespValue>?> SendAsync(string name) =>
+            _node.Host.SendAsync(sentinel, [RedisCommand.Create("SENTINEL", name, _node.Settings.ServiceName)], Node.ReplyTimeout);
+
+        var deadline = _node.Now + SelectionTimeout;
+        if (await SendAsync("FAILOVER") is not [{ IsError: false }])
         {
             return null;
         }
 
-        while (_node.Now < deadline
-            && await _node.Host.SendAsync(sentinel, [RedisCommand.Create("SENTINEL", "REPLICAS", service)], Node.ReplyTimeout) is [var reply])
+        while (_node.Now < deadline && await SendAsync("REPLICAS") is [var reply])
         {
             if (Instance.ParseAll(reply).Find(replica => replica.HasFlag("promoted")) is { } selected)
             {

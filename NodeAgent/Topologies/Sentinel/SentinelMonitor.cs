@@ -46,8 +46,9 @@ internal sealed class SentinelMonitor(Node node)
     public async Task<string?> ReconcileAsync(Term? term, TimeSpan lease)
     {
         var sentAt = node.Now;
-        if (await node.SendAsync(Command("MASTER"), Command("GET-MASTER-ADDR-BY-NAME"), Command("REPLICAS"), Command("SENTINELS"), Command("CKQUORUM"))
-            is not [var masterReply, var address, var replicasReply, var peersReply, var quorum])
+        var replies = await node.SendAsync(
+            Command("MASTER"), Command("GET-MASTER-ADDR-BY-NAME"), Command("REPLICAS"), Command("SENTINELS"), Command("CKQUORUM"));
+        if (replies is not [var masterReply, var address, var replicasReply, var peersReply, var quorum])
         {
             return "the sentinel doesn't respond";
         }
@@ -69,7 +70,9 @@ internal sealed class SentinelMonitor(Node node)
             : null;
         if (term is null)
         {
-            return node.Now - _termSeenAt > lease ? "the topology has no primary that this sentinel can reach" : quorum.IsError ? $"{quorum}" : null;
+            return node.Now - _termSeenAt > lease ? "the topology has no primary that this sentinel can reach"
+                : quorum.IsError ? $"{quorum}"
+                : null;
         }
 
         _termSeenAt = node.Now;
@@ -80,7 +83,8 @@ internal sealed class SentinelMonitor(Node node)
             return node.Now - _mismatchSince > lease ? $"the sentinel doesn't monitor {term.Primary} yet" : null;
         }
 
-        if (master.GetNumber("quorum") != Quorum || master.GetNumber("failover-timeout") != (long)node.Settings.FailoverTimeout.TotalMilliseconds)
+        if (master.GetNumber("quorum") != Quorum
+            || master.GetNumber("failover-timeout") != (long)node.Settings.FailoverTimeout.TotalMilliseconds)
         {
             await node.RunAsync(Configure());
         }

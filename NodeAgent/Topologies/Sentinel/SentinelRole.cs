@@ -27,7 +27,8 @@ internal sealed class SentinelRole : Role
 #pragma warning disable CA5350 // The hash only provides 40 hexadecimal digits.
         var id = Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(_node.Name)));
 #pragma warning restore CA5350
-        var (address, usesNames) = (Instance.Announce(_node.Host.Address, _node.Settings), Instance.UsesNames(_node.Settings) ? "yes" : "no");
+        var address = Instance.Announce(_node.Host.Address, _node.Settings);
+        var usesNames = Instance.UsesNames(_node.Settings) ? "yes" : "no";
         return Task.FromResult<IReadOnlyList<string>>(
         [
             SentinelUser.Create(_node, "+sentinel|is-master-down-by-addr"),
@@ -96,7 +97,7 @@ internal sealed class SentinelRole : Role
     private async Task<string?> FindUnreadyAsync()
     {
         var replies = await _node.Peers.AskAsync(_node.Sentinels, _node.CreateRequest());
-        return _node.Sentinels.FirstOrDefault(name => name == _node.Name ? _problem is not null : !replies.Exists(one => one.Name == name && one.IsReady))
-            is { } unready ? $"waiting for {unready} to monitor a healthy primary" : null;
+        var ready = replies.Where(one => one.IsReady).Select(one => one.Name).Concat(_problem is null ? [_node.Name] : []);
+        return _node.Sentinels.Except(ready).FirstOrDefault() is { } name ? $"waiting for {name} to monitor a healthy primary" : null;
     }
 }
