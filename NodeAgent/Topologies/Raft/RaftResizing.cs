@@ -21,8 +21,8 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
         }
 
         _reached = null;
-        var known = group.GetName(own?.Peers.FirstOrDefault(member => member.Id == own.LeaderId));
-        var leader = RaftGroup.FindLeader(await group.SurveyAsync(known is null ? servers : [.. servers, known]));
+        var members = own?.Peers.Select(group.GetName).OfType<string>() ?? [];
+        var leader = RaftGroup.FindLeader(await group.SurveyAsync([.. servers.Union(members)]));
         if (own is null || leader is null)
         {
             return "the group has no leader. If a majority of its members was removed before it could shrink, restore the previous size.";
