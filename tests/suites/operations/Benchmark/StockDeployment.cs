@@ -6,8 +6,6 @@ namespace Operations.Benchmark;
 /// <summary>Runs the published containers with bare servers, which have the same timeouts and persistence and use IP addresses.</summary>
 internal sealed class StockDeployment(World world, Product product, Size size) : PublishedDeployment(world, product, size)
 {
-    private static readonly string FirstServer = $"{Network.GetAddress(Network.Numbers.First(), isIPv6: false)} {Network.ServerPort}";
-
     public override async Task CreateAsync()
     {
         await base.CreateAsync();
@@ -48,6 +46,10 @@ internal sealed class StockDeployment(World world, Product product, Size size) :
             ],
         });
 
+    /// <summary>Returns the IP address and the port of a server. The servers get the first addresses, in order.</summary>
+    private static string Locate(int index) =>
+        $"{Network.GetAddress(Network.Numbers.ElementAt(index), isIPv6: false)} {Network.ServerPort}";
+
     private async Task<bool> IsReadyAsync(string node) => IsSentinel(node)
         ? (await this.ReadInfoAsync(node, "sentinel")).GetValueOrDefault("master0", "")
             .EndsWith($"slaves={Size!.Replicas},sentinels={Sentinels.Length}", StringComparison.Ordinal)
@@ -56,16 +58,17 @@ internal sealed class StockDeployment(World world, Product product, Size size) :
     private string[] GetSettings(string node) => IsSentinel(node)
         ?
         [
-            $"sentinel monitor {Inspection.SentinelService} {FirstServer} 2",
+            $"sentinel monitor {Inspection.SentinelService} {Locate(0)} 2",
             $"sentinel auth-pass {Inspection.SentinelService} {Connection.Password}",
             $"sentinel down-after-milliseconds {Inspection.SentinelService} {World.DetectionMilliseconds}",
             $"sentinel failover-timeout {Inspection.SentinelService} {World.FailoverTimeoutMilliseconds}",
+            .. Enumerable.Range(1, Size!.Replicas).Select(index => $"sentinel known-replica {Inspection.SentinelService} {Locate(index)}"),
         ]
         :
         [
             "save \"\"", "appendonly yes", $"masterauth {Connection.Password}", "repl-diskless-sync-delay 0",
             .. World.IsCluster
                 ? ["cluster-enabled yes", $"cluster-node-timeout {World.DetectionMilliseconds}", "cluster-require-full-coverage no"]
-                : node == "cache-1" ? Array.Empty<string>() : [$"replicaof {FirstServer}"],
+                : node == "cache-1" ? Array.Empty<string>() : [$"replicaof {Locate(0)}"],
         ];
 }
