@@ -18,7 +18,7 @@ internal static class Roles
         NodeKind.Replication => new ReplicaSetRole(node, new ReplicationRules(node)),
         NodeKind.Monitored => new MonitoredRole(node),
         NodeKind.Sentinel => new SentinelRole(node),
-        NodeKind.Cluster => new ShardRole(node, new ClusterRules(node)),
+        NodeKind.Cluster => new ClusterRole(node),
         NodeKind.Raft => new RaftRole(node),
         _ => throw new StartException($"this agent doesn't support {node.Settings.Kind} nodes. Publish the application again."),
     };

@@ -86,6 +86,18 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
 
     public Task DelayAsync(TimeSpan delay) => host.DelayAsync(delay);
 
+    /// <summary>Waits for a task, unless that would delay a restart or a stop. Returns whether the task has completed.</summary>
+    public async Task<bool> WaitWhileActiveAsync(Task task)
+    {
+        while (!task.IsCompleted && IsActive)
+        {
+            await Task.WhenAny(task, Changed.Next);
+        }
+
+        await (task.IsCompleted ? task : Task.CompletedTask);
+        return task.IsCompleted;
+    }
+
     /// <summary>Sends commands to this node's server. Returns the replies, or null if they don't arrive in time.</summary>
     public async Task<IReadOnlyList<RespValue>?> SendAsync(params RedisCommand[] commands)
     {

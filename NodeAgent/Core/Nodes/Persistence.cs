@@ -109,7 +109,7 @@ internal sealed class Persistence(Node node)
 
     private static RedisCommand SetAppendOnly(string value) => RedisCommand.Create("CONFIG", "SET", "appendonly", value);
 
-    private static bool IsWritingFiles(IReadOnlyDictionary<string, string> info) =>
+    public static bool IsWritingFiles(IReadOnlyDictionary<string, string> info) =>
         info.GetNumber("rdb_bgsave_in_progress") + info.GetNumber("aof_rewrite_in_progress") + info.GetNumber("aof_rewrite_scheduled") > 0;
 
     /// <summary>Stops appending, and moves the AOF away, so that turning it on again doesn't bring back outdated data.</summary>

@@ -162,7 +162,8 @@ internal sealed class Standby(Shard shard)
             copy.Detach();
         }
 
-        var password = RedisCommand.Create("CONFIG", "SET", "masterauth", shard.GetReplicaPassword(term));
+        var password = RedisCommand.Create(
+            "CONFIG", "SET", "masteruser", Credentials.ReplicaUser, "masterauth", shard.GetReplicaPassword(term));
         if (await shard.PollAsync([password, .. shard.Rules.GetAttachCommands(term)]) is not { } server)
         {
             return false;

@@ -40,6 +40,9 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Gets this node's own entry, or null before the first refresh.</summary>
     public ClusterNode? Myself { get; private set; }
 
+    /// <summary>Gets or sets a check of whether the files of an empty master still have the keys of its former shard.</summary>
+    public Func<ClusterNode, bool>? HasOutdatedFiles { get; set; }
+
     public override IReadOnlyList<string> Members => _members;
 
     public override IReadOnlyList<string> Voters => _voters;
@@ -131,7 +134,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     public override RedisCommand[] GetAttachCommands(Term term) => [RedisCommand.Create("CLIENT", "KILL", "TYPE", "master")];
 
     public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
-        Myself!.MasterId is null ? null
+        HasOutdatedFiles?.Invoke(Myself!) == true ? "removing the keys of its former shard from its files"
+        : Myself!.MasterId is null ? null
         : Owner is not { Slots.Count: > 0 } ? "waiting for the primary of this node, which has no hash slots"
         : !isForced && _voters.Count(name => replies.Any(reply => reply.Name == name)) * 2 <= _voters.Count
             ? "waiting for a majority of the primaries to respond"

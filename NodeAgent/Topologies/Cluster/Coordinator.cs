@@ -112,9 +112,8 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
     private async Task<string> DetachAsync(ClusterServer replica)
     {
         var reset = node.Host.SendAsync(replica.Endpoint, [RedisCommand.Create("CLUSTER", "RESET", "SOFT")], ResetTimeout);
-        await WaitWhileActiveAsync(reset);
         return $"detaching {replica.Name} for a new shard"
-            + (reset.IsCompleted && await reset is [{ IsError: true } error] ? $": {error.AsString()}" : null);
+            + (await node.WaitWhileActiveAsync(reset) && await reset is [{ IsError: true } error] ? $": {error.AsString()}" : null);
     }
 
     private async Task<string> PromoteAsync(LayoutStep.Promote step)
@@ -129,17 +128,8 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
 
         _spreading = null;
         var handover = handOver(step.Master.Name!, step.Replica.Name!);
-        await WaitWhileActiveAsync(handover);
-        return Log(handover.IsCompleted && await handover is { IsSuccess: false } result ? $"{text}: {result.Message}" : text)!;
-    }
-
-    /// <summary>Waits for a task, unless that would delay a restart or a stop of this node.</summary>
-    private async Task WaitWhileActiveAsync(Task task)
-    {
-        while (!task.IsCompleted && node.IsActive)
-        {
-            await Task.WhenAny(task, node.Changed.Next);
-        }
+        var result = await node.WaitWhileActiveAsync(handover) ? await handover : null;
+        return Log(result is { IsSuccess: false } ? $"{text}: {result.Message}" : text)!;
     }
 
     /// <summary>Logs a change to the cluster, unless it's a repetition.</summary>

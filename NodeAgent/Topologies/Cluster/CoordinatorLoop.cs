@@ -51,10 +51,10 @@ internal sealed class CoordinatorLoop(
                 _settledView = null;
                 repetitions = node.HasLoaded ? MaxQuickSteps : 0;
             }
-            else if (before?.Shape != shape || !IsSettled(view))
+            else if ((before?.Shape != shape || !IsSettled(view)) && readSurvey() is var survey && await node.WaitWhileActiveAsync(survey))
             {
                 _coordinator ??= new(node, handOver, Announce);
-                var text = await _coordinator.StepAsync(await readSurvey(), shape);
+                var text = await _coordinator.StepAsync(await survey, shape);
                 (_progress, _settledView) = ((shape, text), text is null ? view : null);
                 repetitions = text is null ? MaxQuickSteps : _progress == before ? repetitions + 1 : 0;
                 if (_progress != before || node.ResizeStep is not null)

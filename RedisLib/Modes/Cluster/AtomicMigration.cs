@@ -14,7 +14,7 @@ internal abstract class AtomicMigration(IReshardNodes connections, SlotMove move
     private static readonly RedisCommand SupportQuery = RedisCommand.Create("COMMAND", "INFO", "cluster|migration", "cluster|migrateslots");
 
     /// <summary>The commands that cancel all migrations in Redis and in Valkey. A server rejects the one that it doesn't know.</summary>
-    private static readonly RedisCommand[] CancelCommands =
+    public static readonly RedisCommand[] CancelCommands =
         [RedisCommand.Create("CLUSTER", "MIGRATION", "CANCEL", "ALL"), RedisCommand.Create("CLUSTER", "CANCELSLOTMIGRATIONS")];
 
     protected IReshardNodes Connections => connections;

@@ -81,7 +81,7 @@ internal sealed class LayoutPlan
     private LayoutStep? Tidy() =>
         (_canReshard ? ReplaceRemovedMaster() : null)
         ?? _replicas.SeparateCopies()
-        ?? (_canReshard ? ForgetRemoved(includesCopies: true) : null)
+        ?? (_canReshard ? (LayoutStep?)ForgetRemoved(includesCopies: true) : null)
         ?? SpreadMasters(node => node.Machine)
         ?? SpreadMasters(node => node.Zone);
 
