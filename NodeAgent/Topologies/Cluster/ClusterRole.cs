@@ -81,7 +81,7 @@ internal sealed class ClusterRole : ShardRole
     protected override async Task PrepareHandoverAsync()
     {
         var deadline = _node.Now + ReshardRun.StopTimeout;
-        while (_node.IsServerRunning && _node.Now < deadline && !(await PauseMovesAsync() && !await IsWaitingForSlotAsync()))
+        while (_node.IsServerRunning && _node.Now < deadline && (!await PauseMovesAsync() || await HasOpenSlotsAsync()))
         {
             await _node.DelayAsync(BusyInterval);
         }
@@ -97,12 +97,16 @@ internal sealed class ClusterRole : ShardRole
             : await _node.Peers.AskAsync(first, _node.CreateRequest(RequestKind.PauseResharding), PauseTimeout)
                 is not { Result.IsSuccess: false });
 
-    private async Task<bool> IsWaitingForSlotAsync() => await _rules.RefreshAsync() && _rules.Myself is { MasterId: null, OpenSlots.Count: > 0 };
+    private async Task<bool> HasOpenSlotsAsync() =>
+        await _rules.RefreshAsync() && _rules.Myself is { MasterId: null, OpenSlots.Count: > 0 };
 
-    private async Task<CommandResult> RequestHandoverAsync(string master, string successor) => master == _node.Name
-        ? await HandOverAsync(successor)
-        : (await _node.Peers.AskAsync(master, _node.CreateRequest(RequestKind.HandOver) with { Command = [successor] }, Node.HandoverTimeout))
-            ?.Result ?? new(false, $"{master} didn't respond");
+    private async Task<CommandResult> RequestHandoverAsync(string master, string successor)
+    {
+        var request = _node.CreateRequest(RequestKind.HandOver) with { Command = [successor] };
+        return master == _node.Name
+            ? await HandOverAsync(successor)
+            : (await _node.Peers.AskAsync(master, request, Node.HandoverTimeout))?.Result ?? new(false, $"{master} didn't respond");
+    }
 
     private Task<ClusterSurvey> ReadSurveyAsync() => ClusterSurvey.ReadAsync(_node, new(_node.Name, _node.Host.Address)
     {

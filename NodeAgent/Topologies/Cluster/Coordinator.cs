@@ -87,7 +87,8 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
     private string? FindObstacle(ClusterSurvey survey, TopologyShape shape)
     {
         var prefix = $"{node.Settings.Topology}-";
-        bool IsOwn(string? name) => name?.StartsWith(prefix, StringComparison.Ordinal) == true && name[prefix.Length..].All(char.IsAsciiDigit);
+        bool IsOwn(string? name) =>
+            name?.StartsWith(prefix, StringComparison.Ordinal) == true && name[prefix.Length..].All(char.IsAsciiDigit);
         return !CanReshard ? null
             : shape.Servers < MinShards ? $"a cluster needs at least {MinShards} nodes. Restore the previous size."
             : survey.Servers.Any(server => !IsOwn(server.Name))

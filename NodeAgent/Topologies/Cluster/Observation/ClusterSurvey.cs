@@ -5,7 +5,7 @@ using RedisLib.Slots;
 
 namespace NodeAgent.Topologies.Cluster.Observation;
 
-/// <summary>Holds the reports of all nodes that respond, including those that are being removed but are still part of the cluster.</summary>
+/// <summary>Holds the reports of all nodes that respond, including removed nodes that are still part of the cluster.</summary>
 /// <param name="members">The names of the nodes in the shape.</param>
 /// <param name="servers">The nodes that responded, starting with the members in their order.</param>
 internal sealed class ClusterSurvey(IReadOnlyList<string> members, IReadOnlyList<ClusterServer> servers)
@@ -45,7 +45,8 @@ internal sealed class ClusterSurvey(IReadOnlyList<string> members, IReadOnlyList
         return new(names, [.. survey.Servers, .. others.OfType<ClusterServer>()]);
     }
 
-    public static string? GetName(IEnumerable<ClusterNode> entries) => entries.FirstOrDefault(entry => entry.HostName is not null)?.HostName;
+    public static string? GetName(IEnumerable<ClusterNode> entries) =>
+        entries.FirstOrDefault(entry => entry.HostName is not null)?.HostName;
 
     public ClusterServer? Find(string? name) => servers.FirstOrDefault(server => name is not null && server.Name == name);
 

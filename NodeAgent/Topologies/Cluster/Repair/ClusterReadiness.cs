@@ -9,7 +9,7 @@ namespace NodeAgent.Topologies.Cluster.Repair;
 /// <summary>Checks that the server takes part in a working cluster.</summary>
 internal sealed class ClusterReadiness(Node node)
 {
-    /// <summary>The file that exists once the node has known the owners of all slots. Losing a shard then doesn't make it unready.</summary>
+    /// <summary>The file that exists once the node has known all slots' owners. Losing a shard then doesn't make it unready.</summary>
     private const string WholeFile = "whole";
 
     private const string Unformed = "the cluster hasn't formed, or a majority of its masters is unreachable";

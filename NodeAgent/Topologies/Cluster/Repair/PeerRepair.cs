@@ -8,7 +8,7 @@ namespace NodeAgent.Topologies.Cluster.Repair;
 /// <summary>Reconnects the server to peers whose address has changed. It sends nothing while the server's view is healthy.</summary>
 internal sealed class PeerRepair(Node node)
 {
-    /// <summary>The time for gossip to bring the name of a new peer. Without it, all nodes of a new cluster would query each other.</summary>
+    /// <summary>The time for gossip to bring the name of a new peer. Without it, all new nodes would query each other.</summary>
     private static readonly TimeSpan GossipTime = TimeSpan.FromSeconds(10);
 
     private IReadOnlyList<ClusterNode> _previous = [];
@@ -24,7 +24,8 @@ internal sealed class PeerRepair(Node node)
         // A link to an address that drops packets counts as connected, so an unanswered ping is the first sign of a move.
         bool IsConnected(ClusterNode entry) => entry.IsHealthy
             && !(entry.IsPingPending && previous.Any(old => old.IsPingPending && old.Id == entry.Id));
-        var peers = node.Servers.Where(name => name != node.Name && !view.Any(entry => entry.HostName == name && IsConnected(entry))).ToList();
+        var peers = node.Servers.Where(name => name != node.Name && !view.Any(entry => entry.HostName == name && IsConnected(entry)))
+            .ToList();
         bool IsNew(string name) => !view.Any(entry => entry.HostName == name);
 
         // The coordinator introduces a node that knows no other, after it has given that node an epoch.
@@ -48,7 +49,7 @@ internal sealed class PeerRepair(Node node)
         }
     }
 
-    /// <summary>Attaches a replica again if its master has moved. A replica that learns of a move by gossip keeps the old address.</summary>
+    /// <summary>Attaches a replica again if its master has moved. One that learns of a move by gossip keeps the old address.</summary>
     public async Task FollowMasterAsync(IReadOnlyList<ClusterNode> view, ClusterNode myself)
     {
         if (view.FirstOrDefault(entry => entry.Id == myself.MasterId) is not { IsHealthy: true, Endpoint: { } endpoint } master)

@@ -50,7 +50,7 @@ internal sealed class ReshardNodes(Node node, IReadOnlyList<ClusterServer> serve
         await this.RunAsync(move.Target, RedisCommand.Create(
             "ACL", "SETUSER", ExportUser, "reset", "on", $"#{Credentials.Hash(_exportPassword)}", "~*", "+@all", "-psync", "-sync"));
 
-        // A source that has stepped down needs its own credentials. It rejects the write, which has no effect, and discards the transaction.
+        // A source that has stepped down needs its own credentials. It rejects the no-op write, which discards the transaction.
         await this.RunAsync(move.Source, [
             RedisCommand.Create("MULTI"),
             RedisCommand.Create("FUNCTION", "DELETE", ""),
@@ -112,7 +112,8 @@ internal sealed class ReshardNodes(Node node, IReadOnlyList<ClusterServer> serve
     public async Task<IReadOnlyList<RespValue>> SendAsync(RedisEndpoint server, IReadOnlyList<RedisCommand> commands, bool isSlow = false)
     {
         ThrowIfCanceled(CancellationToken.None);
-        var replies = commands.Count == 0 ? [] : await _host.SendAsync(server, commands, isSlow ? 2 * LargeKeys.MaxTimeout : CommandTimeout);
+        var timeout = isSlow ? 2 * LargeKeys.MaxTimeout : CommandTimeout;
+        var replies = commands.Count == 0 ? [] : await _host.SendAsync(server, commands, timeout);
         if (replies is null)
         {
             _hasLostNode = true;

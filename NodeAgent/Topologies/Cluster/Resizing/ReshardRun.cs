@@ -10,7 +10,7 @@ namespace NodeAgent.Topologies.Cluster.Resizing;
 /// <summary>Runs RedisLib's resharding with one set of servers, and cancels it if the shape or the servers change.</summary>
 internal sealed class ReshardRun : IProgress<ReshardProgress>
 {
-    /// <summary>The time to finish the open slots before a node stops. It leaves the rest of the handover timeout for the handover.</summary>
+    /// <summary>The time to finish the open slots before a node stops. It leaves time for the handover itself.</summary>
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>The interval at which the core checks whether to cancel, and runs the calls that need its thread.</summary>
@@ -74,7 +74,8 @@ internal sealed class ReshardRun : IProgress<ReshardProgress>
         }
 
         await _nodes.RevokeExportsAsync();
-        await _file.RemoveAsync(setting => _survey.Find(setting.Node) is { } server && !_originals.ContainsKey((server.Endpoint, setting.Name)));
+        await _file.RemoveAsync(
+            setting => _survey.Find(setting.Node) is { } server && !_originals.ContainsKey((server.Endpoint, setting.Name)));
         foreach (var warning in _progress?.Warnings ?? [])
         {
             _node.Host.Log($"resize: {UseNames(warning)}");

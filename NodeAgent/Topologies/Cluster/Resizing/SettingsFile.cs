@@ -37,7 +37,7 @@ internal sealed class SettingsFile(Node node)
     public Task RemoveAsync(Func<ChangedSetting, bool> isSelected) =>
         Settings.Any(isSelected) ? SaveAsync([.. Settings.Where(setting => !isSelected(setting))]) : Task.CompletedTask;
 
-    /// <summary>Restores settings on the nodes that respond. A restarted node keeps its value, which a deployment may have changed.</summary>
+    /// <summary>Restores settings on the nodes that respond. A restarted node keeps the value from its configuration.</summary>
     /// <param name="survey">The nodes.</param>
     /// <param name="except">The name of a setting that is still needed, or null.</param>
     public async Task RestoreAsync(ClusterSurvey survey, string? except)
@@ -64,8 +64,7 @@ internal sealed class SettingsFile(Node node)
     private Task<bool> SaveAsync(IReadOnlyList<ChangedSetting> settings)
     {
         Settings = settings;
-        return settings.Count == 0
-            ? node.Host.Files.DeleteAsync(FileName)
-            : node.Host.Files.SaveAsync(FileName, string.Concat(settings.Select(one => $"{one.Node} {one.Name} {one.RunId} {one.Value}\n")));
+        var text = string.Concat(settings.Select(setting => $"{setting.Node} {setting.Name} {setting.RunId} {setting.Value}\n"));
+        return settings.Count == 0 ? node.Host.Files.DeleteAsync(FileName) : node.Host.Files.SaveAsync(FileName, text);
     }
 }

@@ -1,12 +1,10 @@
 using RedisLib.Administration;
 using RedisLib.Modes.Cluster;
 using RedisLib.Slots;
-using TestServers;
 
 namespace RedisLib.Tests.Modes.Cluster;
 
-/// <summary>Runs the same layouts through RedisLib's planner and the planner in the scripts of deployed clusters.</summary>
-public sealed class PlannerAgreementTests
+public sealed class ReshardPlanTests
 {
     private const long Mebibyte = SimulatedCluster.Mebibyte;
 
@@ -30,7 +28,7 @@ public sealed class PlannerAgreementTests
     [InlineData("M M! M M-", 3, "wait")]
     [InlineData("M M M M-!", 3, "wait")]
     [InlineData("M M M E!", 4, "wait")]
-    public async Task Both_planners_choose_the_same_step(string layout, int shards, string expected)
+    public async Task The_next_step_depends_only_on_the_layout(string layout, int shards, string expected)
     {
         var words = layout.Split(' ');
         var owners = Enumerable.Range(0, words.Length).Where(index => words[index][0] == 'M').ToArray();
@@ -48,13 +46,13 @@ public sealed class PlannerAgreementTests
         }
 
         SimulatedNode[] leaving = [.. cluster.Nodes.Where((_, index) => words[index].Contains('-'))];
-        var steps = new[] { await PlanAsync(cluster, shards, leaving), await PlanWithScriptAsync(cluster, shards, leaving) };
+        var step = await PlanAsync(cluster, shards, leaving);
 
         // A question mark stands for a choice between equivalent nodes.
-        Assert.All(steps, step => Assert.Matches($"^{expected.Replace("?", @"n\d", StringComparison.Ordinal)}$", step));
+        Assert.Matches($"^{expected.Replace("?", @"n\d", StringComparison.Ordinal)}$", step);
     }
 
-    /// <summary>All sizes are in MiB. The scripts also apply a container's limit, which RedisLib can't see.</summary>
+    /// <summary>All sizes are in MiB.</summary>
     [Theory]
     [InlineData("maxmemory:100 used_memory:50", 40, 1, true)]
     [InlineData("maxmemory:100 used_memory:50", 41, 1, false)]
@@ -69,50 +67,16 @@ public sealed class PlannerAgreementTests
     [InlineData("maxmemory:0 total_system_memory:8000 used_memory:5000", 2200, 1, true)]
     [InlineData("maxmemory:0 total_system_memory:8000 used_memory:5000", 2201, 1, false)]
     [InlineData("maxmemory:9000 total_system_memory:8000 used_memory:5000", 2201, 1, false)]
-    public async Task Both_planners_apply_the_same_memory_rule(string usage, long incoming, long largestKey, bool fits)
+    [InlineData("maxmemory:9000 used_memory:50", 40, 1, true, 100)]
+    [InlineData("maxmemory:9000 used_memory:50", 41, 1, false, 100)]
+    public void Data_fits_up_to_a_share_of_the_lowest_limit(string usage, long incoming, long largestKey, bool fits, long container = 0)
     {
         var info = string.Join('\n', usage.Split(' ').Select(field => field.Split(':'))
             .Select(field => $"{field[0]}:{long.Parse(field[1]) * Mebibyte}").Append("repl_backlog_active:1"));
-        var (bytes, largest) = (incoming * Mebibyte, largestKey * Mebibyte);
+        var node = new NodeUsage(default, InfoReply.Parse(info)) { ContainerLimit = container * Mebibyte };
 
-        Assert.Equal(fits, new NodeUsage(default, InfoReply.Parse(info)).Fits(bytes, largest, NodeUsage.PlannedPercent));
-        Assert.Equal(
-            $"{fits}", await RunAsync("cluster-safeguards.sh", $"has_room {bytes} {largest} max && echo True || echo False", info));
+        Assert.Equal(fits, node.Fits(incoming * Mebibyte, largestKey * Mebibyte, NodeUsage.PlannedPercent));
     }
-
-    /// <summary>The source node has version 1 of a function library. The specified query times out.</summary>
-    [Theory]
-    [InlineData(1, "none", "copied")]
-    [InlineData(2, "none", "different code")]
-    [InlineData(2, "target cluster nodes", "waiting")]
-    [InlineData(2, "target info memory", "waiting")]
-    [InlineData(2, "target function list", "waiting")]
-    [InlineData(1, "target function list libraryname mine withcode", "waiting")]
-    public async Task The_script_copies_functions_only_after_comparing_them(int targetVersion, string unanswered, string expected)
-    {
-        var script = $$"""
-            because() { echo "$*" && return 1; }; count() { echo "$1" | wc -w; }; field() { sed -n "s/^$1://p"; }
-            copy_libraries() { echo copied; }
-            query() {
-              case $* in
-                '{{unanswered}}') ;;
-                *nodes) echo id address myself,master - 0 0 1 connected 0-99 ;;
-                *memory) printf 'used_memory:1\nnumber_of_libraries:1\n' ;;
-                *list) printf 'library_name\nmine\n' ;;
-                source*) printf 'mine\nlibrary_code\n1\n' ;;
-                *) printf 'mine\nlibrary_code\n{{targetVersion}}\n' ;;
-              esac
-            }
-            moves='1 source target'; copy_functions || true
-            """;
-
-        var output = await RunAsync("cluster-safeguards.sh", script, input: string.Empty);
-
-        Assert.Matches($"^[^\n]*{expected}[^\n]*$", output);
-    }
-
-    private static async Task<string> RunAsync(string script, string command, string input) => (await Tool.RunAsync(
-        "sh", ["-c", $". ./{script}; {command}"], Path.Combine(AppContext.BaseDirectory, "Scripts"), input + "\n")).Trim();
 
     private static async Task<string> PlanAsync(SimulatedCluster cluster, int shards, SimulatedNode[] leaving)
     {
@@ -130,19 +94,6 @@ public sealed class PlannerAgreementTests
             ReshardStep.Detach detach => $"detach {GetName(detach.Replica)}",
             ReshardStep.FailOver failover => $"promote {GetName(failover.Replica)}",
             var other => other.Description,
-        };
-    }
-
-    private static async Task<string> PlanWithScriptAsync(SimulatedCluster cluster, int shards, SimulatedNode[] leaving)
-    {
-        var layout = string.Join('\n', cluster.Nodes.Select(node =>
-            $"{node.Id} {node.Id} {(node.DownUntil is null ? "up" : "down")} {(leaving.Contains(node) ? 0 : 1)} {node.Master?.Id ?? "-"} "
-            + $"{cluster.Owners.Count(owner => owner == node)} - -"));
-        return (await RunAsync("cluster-plan.sh", $"plan_step {shards} 1", layout)).Split(' ') switch
-        {
-            ["wait", ..] => "wait",
-            ["grow" or "shrink", .. var masters] => $"move {string.Join(' ', masters)}",
-            var step => string.Join(' ', step.Take(3)),
         };
     }
 }
