@@ -15,6 +15,8 @@ internal enum StorageFormat
 /// <remarks>By itself, Redis reads only the configured format. It would start empty, and then overwrite the other files.</remarks>
 internal sealed class Persistence(Node node)
 {
+    private const string ReplacedDirectory = "replaced";
+
     /// <summary>The messages with which servers exit if they can't read their files.</summary>
     private static readonly string[] DamageMessages =
     [
@@ -52,7 +54,7 @@ internal sealed class Persistence(Node node)
 
     /// <summary>Finds the files that have the data, and returns the settings that make the server load them.</summary>
     /// <param name="recorded">The format that the server last used, or null if that isn't known.</param>
-    public Task<IReadOnlyList<string>> PrepareAsync(StorageFormat? recorded)
+    public async Task<IReadOnlyList<string>> PrepareAsync(StorageFormat? recorded)
     {
         var (aof, rdb) = (GetAofTime(), Files.GetWriteTime(Snapshot));
         var isAofCurrent = recorded switch
@@ -60,8 +62,14 @@ internal sealed class Persistence(Node node)
             StorageFormat.Aof => true,
             StorageFormat.Rdb => rdb is null,
             StorageFormat.None => Configured == StorageFormat.Aof,
-            _ => Configured == StorageFormat.Aof || rdb is null || aof > rdb,
+            _ => Configured == StorageFormat.Aof || rdb is null || aof >= rdb,
         };
+        if (recorded is null && aof is not null && !isAofCurrent && !await MoveAofAsync(ReplacedDirectory))
+        {
+            // Without a record, turning the AOF on again later would load this outdated one.
+            throw new StartException($"failed to move the AOF to {node.GetPath(ReplacedDirectory)}. Check the volume's permissions.");
+        }
+
         Found = aof is not null && isAofCurrent ? StorageFormat.Aof : rdb is null ? StorageFormat.None : StorageFormat.Rdb;
         var needsConversion = Found != StorageFormat.None && (Found == StorageFormat.Aof) != (Configured == StorageFormat.Aof);
         Current = needsConversion ? Found : Configured;
@@ -70,7 +78,7 @@ internal sealed class Persistence(Node node)
             node.Host.Log($"loading the {(Found == StorageFormat.Aof ? "AOF" : "snapshot")}, and then applying the persistence settings");
         }
 
-        return Task.FromResult<IReadOnlyList<string>>(needsConversion ? [$"appendonly {(Found == StorageFormat.Aof ? "yes" : "no")}"] : []);
+        return needsConversion ? [$"appendonly {(Found == StorageFormat.Aof ? "yes" : "no")}"] : [];
     }
 
     /// <summary>Takes a step of the conversion after the server has loaded its data. Returns true once nothing is left to do.</summary>
@@ -114,7 +122,7 @@ internal sealed class Persistence(Node node)
 
     /// <summary>Stops appending, and moves the AOF away, so that turning it on again doesn't bring back outdated data.</summary>
     private async Task<bool> TurnOffAofAsync() =>
-        await node.RunAsync(SetAppendOnly("no")) && await MoveAofAsync("replaced");
+        await node.RunAsync(SetAppendOnly("no")) && await MoveAofAsync(ReplacedDirectory);
 
     private async Task<bool> MoveAofAsync(string directory) =>
         (GetAofTime() is null && Files.GetWriteTime(Snapshot) is null || await Files.DeleteAsync(directory))

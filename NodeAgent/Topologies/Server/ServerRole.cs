@@ -11,9 +11,12 @@ internal sealed class ServerRole(Node node) : Role
 
     private static readonly RedisCommand Ping = RedisCommand.Create("PING");
 
+    private readonly Persistence _persistence = new(node);
     private string? _problem = "the server is starting";
 
     public override string? Problem => _problem;
+
+    public override Task<IReadOnlyList<string>> PrepareAsync() => _persistence.PrepareAsync(recorded: null);
 
     public override async Task RunAsync()
     {
@@ -35,6 +38,11 @@ internal sealed class ServerRole(Node node) : Role
 
         var problem = reply.IsError ? reply.AsString() : null;
         node.HasLoaded |= !reply.IsError || reply.ErrorCode != "LOADING";
+        if (node.HasLoaded && !await _persistence.ConvertAsync())
+        {
+            problem ??= "the server is converting its files to the configured format; if this persists, see its log";
+        }
+
         if (problem != _problem)
         {
             _problem = problem;
