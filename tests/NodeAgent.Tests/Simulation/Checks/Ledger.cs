@@ -1,0 +1,198 @@
+using NodeAgent.Core.Settings;
+using NodeAgent.Tests.Simulation.Platform;
+using NodeAgent.Tests.Simulation.Runtime;
+using NodeAgent.Tests.Simulation.Servers;
+
+namespace NodeAgent.Tests.Simulation.Checks;
+
+/// <summary>Records the acknowledged writes, and fails the run if one is lost without a documented exception for that write.</summary>
+internal sealed class Ledger(World world)
+{
+    /// <summary>The time in which a healthy primary must have recorded that a replica lacks a write.</summary>
+    public const int Window = 3000;
+
+    private readonly Dictionary<int, ShardHistory> _shards = [];
+    private readonly Dictionary<RedisServer, (long Since, long Until)> _failures = [];
+
+    public bool IsWriting { get; set; } = true;
+
+    /// <summary>Gets or sets a value indicating whether the user has accepted losses, by forcing a promotion.</summary>
+    public bool IsForced { get; set; }
+
+    /// <summary>Gets a value indicating whether a fault has struck a node while it was a primary.</summary>
+    public bool HasPrimaryFailed { get; private set; }
+
+    public int LostWrites => _shards.Values.Sum(shard => shard.Acknowledged.Count(write => write.Excuse is not null));
+
+    private Scheduler Scheduler => world.Scheduler;
+
+    private long Now => Scheduler.Now;
+
+    public ShardHistory this[int shard] => _shards.GetValueOrDefault(shard) ?? (_shards[shard] = new());
+
+    /// <summary>Records a write that a Raft group has committed.</summary>
+    public void Commit(Write write)
+    {
+        if (write.Previous != this[0].Acknowledged.LastOrDefault())
+        {
+            Scheduler.Fail("a second Raft group was created, and accepts writes");
+        }
+
+        this[0].Acknowledged.Add(write);
+    }
+
+    public void Acknowledge(RedisServer server, Write write)
+    {
+        var shard = this[write.Shard];
+        shard.Acknowledged.Add(write);
+        CheckForFailure(server, shard);
+        var hasFailed = _failures.TryGetValue(server, out var failure) && Now - failure.Until <= Window;
+        write.IsExposed = write.IsLate = hasFailed;
+        if (server == shard.Primary)
+        {
+            return;
+        }
+
+        // A node that has hung can't fence itself, so it has the same time after it resumes.
+        var fenceTime = Math.Max(failure.Since + world.Options.DetectionTime, server.Node.LastHang) + Window;
+        write.Excuse = IsForced ? "forced promotion" : hasFailed && Now <= fenceTime ? "a replaced primary hadn't noticed yet" : null;
+        if (write.Excuse is null)
+        {
+            Scheduler.Fail($"{server.Node} acknowledged {write}, although {shard.Primary!.Node} had replaced it");
+        }
+    }
+
+    /// <summary>Checks the copy of a master that accepts writes or overwrites a replica, if it has just begun to.</summary>
+    public void OnServing(RedisServer server, int index)
+    {
+        var shard = this[index];
+        if (server.MasterSince < shard.TermStart && shard.Primary is { Process.IsAlive: true, Replication.IsMaster: true })
+        {
+            return;
+        }
+
+        var isNew = server != shard.Primary || server.MasterSince != shard.TermStart;
+        if (!isNew || (server.MasterSince < shard.TermStart && _failures.TryGetValue(server, out var failure) && Now - failure.Until <= Window))
+        {
+            return;
+        }
+
+        Scheduler.Log(server.Process.Name, $"SERVES shard {index} with {server.Data}");
+        (shard.Primary, shard.TermStart, shard.LastTrouble) = (server, server.MasterSince, Now);
+        foreach (var write in shard.FindMissing(server.Data))
+        {
+            var holder = world.Nodes.Find(node => IsAvailable(node, server.Node, write));
+            write.Excuse = IsForced ? "forced promotion" : write.IsExposed && holder is null ? "its primary failed" : null;
+            if (write.Excuse is null)
+            {
+                Scheduler.Fail($"{server.Node} became the primary without {write}, " + (write.IsExposed
+                    ? $"although {holder} had it and was reachable"
+                    : "although no primary failed within seconds of that write"));
+                return;
+            }
+        }
+    }
+
+    /// <summary>Records that a node's server is about to end without a shutdown.</summary>
+    public void OnCrash(SimulatedNode node)
+    {
+        node.LastFault = Now;
+        foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null && shard.Primary == node.Redis))
+        {
+            Expose(shard);
+        }
+
+        HasPrimaryFailed |= _shards.Values.Any(shard => shard.Primary?.Node == node);
+        OnCopyLost();
+    }
+
+    /// <summary>Excuses the writes whose last copy is being destroyed by a fault, or by a stop without persistence.</summary>
+    public void OnCopyLost() => Scheduler.After(0, () =>
+    {
+        foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null))
+        {
+            FindMissing(shard, world.Nodes).ForEach(write => write.Excuse = "its last copy was destroyed");
+        }
+    });
+
+    /// <summary>Returns whether these nodes have every write, apart from the last ones of a primary that has failed.</summary>
+    public bool IsAllDataOn(IEnumerable<SimulatedNode> nodes) =>
+        _shards.Values.All(shard => FindMissing(shard, nodes).TrueForAll(write => write.IsExposed));
+
+    /// <summary>Updates which writes are secure, which are those that a primary has had time to record floors for.</summary>
+    public void Observe()
+    {
+        foreach (var shard in _shards.Values)
+        {
+            if (shard.Primary is not { Process.IsAlive: true, Replication.IsMaster: true } primary)
+            {
+                shard.LastTrouble = Now;
+                continue;
+            }
+
+            CheckForFailure(primary, shard);
+            HasPrimaryFailed |= primary.Node.Faults > 0;
+            if (world.IsTroubled && (primary.Node.Faults > 0 || !HasQuorum(primary.Node, voter => voter is { IsRunning: true, Faults: 0 })))
+            {
+                shard.LastTrouble = Now;
+            }
+
+            var writes = shard.Acknowledged;
+            for (; shard.Secured < writes.Count && Now - Math.Max(writes[shard.Secured].Time, shard.LastTrouble) > Window; shard.Secured++)
+            {
+                writes[shard.Secured].IsExposed = false;
+            }
+        }
+    }
+
+    private static List<Write> FindMissing(ShardHistory shard, IEnumerable<SimulatedNode> nodes)
+    {
+        var missing = shard.FindMissing(null).ToHashSet();
+        foreach (var node in nodes)
+        {
+            var copy = node.Redis is { HasLoaded: true } server ? server.Data : RedisStorage.ReadFiles(node.Disk);
+            for (; copy is not null; copy = copy.Previous)
+            {
+                missing.Remove(copy);
+            }
+        }
+
+        return [.. missing];
+    }
+
+    private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
+
+    /// <summary>Records a failure if a primary hangs, or is partitioned from a quorum.</summary>
+    private void CheckForFailure(RedisServer primary, ShardHistory shard)
+    {
+        var node = primary.Node;
+        if (world.IsTroubled && (node.IsHung || node.PacketLoss > 0
+            || !HasQuorum(node, voter => voter.PacketLoss == 0 && !voter.IsHung)))
+        {
+            var isOngoing = _failures.TryGetValue(primary, out var failure) && Now - failure.Until <= Window;
+            _failures[primary] = (isOngoing ? failure.Since : Now, Now);
+            if (primary == shard.Primary)
+            {
+                shard.LastTrouble = Now;
+                Expose(shard);
+            }
+        }
+    }
+
+    private bool HasQuorum(SimulatedNode primary, Func<SimulatedNode, bool> isUsable)
+    {
+        var voters = world.Options.Topology switch
+        {
+            NodeKind.Cluster => _shards.Values.Select(shard => shard.Primary?.Node).OfType<SimulatedNode>().ToList(),
+            NodeKind.Monitored => [.. world.Members.Where(node => node.Kind == NodeKind.Sentinel)],
+            _ => [.. world.Members],
+        };
+        return voters.Count(voter => isUsable(voter) && world.Network.AreConnected(primary, voter)) * 2 > voters.Count;
+    }
+
+    /// <summary>Returns whether a replica had a write, knew its position, and could be asked before another node was promoted.</summary>
+    private bool IsAvailable(SimulatedNode holder, SimulatedNode promoted, Write write) =>
+        holder is { Faults: 0, Host.IsStopping: false, Redis: { Replication.HasSynchronized: true, IsLoading: false } server }
+        && Now - Math.Max(holder.LastFault, promoted.LastNetworkFault) > Window && world.IsMember(holder)
+        && write.IsIn(server.Data) && !(write.IsLate && Now - write.Time < 2 * Window);
+}

@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text;
+using NodeAgent.Tests.Simulation.Runs;
+
+namespace NodeAgent.Tests.Simulation;
+
+/// <summary>Runs the simulator outside a test runner, for the <c>simulation</c> suite.</summary>
+internal static class Program
+{
+    public static int Main(string[] args)
+    {
+        switch (args)
+        {
+            case ["trace", var seed]:
+                var trace = new StringBuilder();
+                var failure = Simulator.TryRun(int.Parse(seed), RandomRun.Run, trace);
+                Console.WriteLine($"{trace}{failure ?? "passed"}");
+                return failure is null ? 0 : 1;
+            case ["seeds", var first, var count]:
+                return RunSeeds(int.Parse(first), int.Parse(count));
+            default:
+                Console.Error.WriteLine("Specify 'seeds FIRST COUNT' or 'trace SEED'.");
+                return 2;
+        }
+    }
+
+    private static int RunSeeds(int first, int count)
+    {
+        var (start, failures) = (Stopwatch.GetTimestamp(), 0);
+        var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
+        Parallel.ForEach(seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
+        {
+            if (Simulator.TryRun(seed, RandomRun.Run) is { } failure)
+            {
+                Interlocked.Increment(ref failures);
+                Console.WriteLine($"Seed {seed}: {failure}");
+            }
+        });
+        Console.WriteLine($"{count - failures} seeds passed and {failures} failed in {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s");
+        return failures == 0 ? 0 : 1;
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text;
+using NodeAgent.Tests.Simulation.Platform;
+using NodeAgent.Tests.Simulation.Runtime;
+
+namespace NodeAgent.Tests.Simulation.Runs;
+
+/// <summary>Runs simulations. A run depends only on its seed, so a failed one is repeated to produce its trace.</summary>
+internal static class Simulator
+{
+    /// <summary>The number of lines at the end of a trace that a failed test shows.</summary>
+    private const int ShownLines = 150;
+
+    /// <summary>Runs a simulation, and returns the failure, or null if there is none.</summary>
+    public static string? TryRun(int seed, Action<Scheduler> run, StringBuilder? trace = null)
+    {
+        try
+        {
+            run(new(seed, trace));
+            return null;
+        }
+        catch (SimulationException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    /// <summary>Runs a simulation.</summary>
+    /// <exception cref="SimulationException">A check failed. The message has the seed and the end of the trace.</exception>
+    public static void Run(int seed, Action<Scheduler> run)
+    {
+        if (TryRun(seed, run) is { } failure)
+        {
+            var trace = new StringBuilder();
+            TryRun(seed, run, trace);
+            throw new SimulationException($"Seed {seed}: {failure}\n\n{string.Join('\n', trace.ToString().Split('\n').TakeLast(ShownLines))}");
+        }
+    }
+
+    /// <summary>Runs a script on a healthy topology that has data, and then checks that all of its data is still there.</summary>
+    public static void Run(WorldOptions options, int seeds, Action<World> script)
+    {
+        for (var seed = 0; seed < seeds; seed++)
+        {
+            Run(seed, scheduler =>
+            {
+                var world = Operations.Deploy(scheduler, options);
+                script(world);
+                world.Recover();
+            });
+        }
+    }
+}
