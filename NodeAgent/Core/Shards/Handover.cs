@@ -158,6 +158,6 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
             await _node.DelayAsync(Shard.UrgentInterval);
         }
 
-        return null;
+        return shard.Copy.Followed?.Primary;
     }
 }

@@ -18,6 +18,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
     private readonly Node _node = shard.Node;
     private (long, long)? _changes;
     private string? _replicaKey;
+    private Task? _stepDown;
     private bool _hasOpened;
     private int _notificationsLeft = promotion.IsNewPrimary ? NotificationCount : 0;
     private TimeSpan _nextNotification;
@@ -59,6 +60,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             var interval = Term.AwaitsSentinel ? 2 * Shard.UrgentInterval : shard.Voter.HeartbeatInterval;
             await _node.Changed.WaitAsync(changed, leaseLeft < interval ? leaseLeft.Value + Shard.UrgentInterval : interval);
         }
+
+        await (_stepDown ?? Task.CompletedTask);
     }
 
     /// <summary>Polls the server, and notes whether it has accepted writes.</summary>
@@ -80,19 +83,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
     }
 
     /// <summary>Ends the term. It returns only when the server can neither accept writes nor serve replicas.</summary>
-    public async Task StepDownAsync()
-    {
-        IsOver = true;
-        RedisCommand[] commands = [RemoveReplicaUser, .. Rival is not null && Rules.KeepsReplacedPrimary ? [] : Rules.DemotionCommands];
-        while (_node.IsServerRunning && !(await shard.Gate.CloseAsync() && await shard.PollAsync(commands) is not null))
-        {
-            await _node.DelayAsync(Shard.UrgentInterval);
-        }
-
-        (shard.State, shard.Term) = (Rival is not null && Rules.KeepsReplacedPrimary ? CopyState.Unfit : CopyState.Standby, null);
-        shard.Problem = "the node is no longer the primary";
-        _node.Changed.Raise();
-    }
+    public Task StepDownAsync() => _stepDown ??= DemoteAsync();
 
     /// <summary>Ends the term of a server that is about to exit. It stays a master, so that it can still send to its replicas.</summary>
     public async Task EndAsync()
@@ -129,6 +120,20 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
         (Term, Followers.RivalEpoch) = (Term with { Start = new(claim.Epoch, server.Offset) }, 0);
         return true;
+    }
+
+    private async Task DemoteAsync()
+    {
+        IsOver = true;
+        RedisCommand[] commands = [RemoveReplicaUser, .. Rival is not null && Rules.KeepsReplacedPrimary ? [] : Rules.DemotionCommands];
+        while (_node.IsServerRunning && !(await shard.Gate.CloseAsync() && await shard.PollAsync(commands) is not null))
+        {
+            await _node.DelayAsync(Shard.UrgentInterval);
+        }
+
+        (shard.State, shard.Term) = (Rival is not null && Rules.KeepsReplacedPrimary ? CopyState.Unfit : CopyState.Standby, null);
+        shard.Problem = "the node is no longer the primary";
+        _node.Changed.Raise();
     }
 
     private async Task StepAsync(ServerState server)

@@ -127,7 +127,9 @@ internal sealed class Standby(Shard shard)
 
         shard.SetSuccessor(null, TimeSpan.Zero);
         _node.Host.ReportPrimary(term.Primary);
-        if (await shard.Gate.UnpauseAsync())
+
+        // Clients that are released before the sentinels know the new primary would return to this node.
+        if (!term.AwaitsSentinel && await shard.Gate.UnpauseAsync())
         {
             await shard.Rules.AfterDemotionAsync();
         }

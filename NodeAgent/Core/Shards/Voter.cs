@@ -20,7 +20,7 @@ internal sealed class Voter(Node node, BallotFile ballots)
 
     /// <summary>Gets the terms whose primaries are sending heartbeats and haven't been challenged.</summary>
     public IEnumerable<Term> LiveTerms => _contacts.Values
-        .Where(contact => !contact.IsClosed && node.Now - contact.Time < 2 * HeartbeatInterval)
+        .Where(contact => !contact.IsClosed && !contact.HasEnded && node.Now - contact.Time < 2 * HeartbeatInterval)
         .Select(contact => contact.Term)
         .OfType<Term>()
         .Where(term => term.Start.Epoch >= ballots[term.Shard].Epoch);
@@ -49,11 +49,15 @@ internal sealed class Voter(Node node, BallotFile ballots)
             _ => ballot.Epoch > before.Epoch || (ballot.Epoch == before.Epoch && ballot.Primary == before.Primary),
         };
         ballots[shard] = isAccepted ? before.Merge(ballot) : before.Raise(ballot.Floors);
-        var isNews = request.Kind != RequestKind.Heartbeat || contact is not { IsClosed: false, Term: { } known }
+        var isNews = request.Kind != RequestKind.Heartbeat || contact is not { IsClosed: false, HasEnded: false, Term: { } known }
             || !IsSameExceptForWrites(known, request.Term!);
         if (isAccepted && request.Kind != RequestKind.Notice)
         {
             _contacts[shard] = new(request.Sender, node.Now, request.Term);
+        }
+        else if (request.Kind == RequestKind.Notice && contact?.Primary == request.Sender)
+        {
+            _contacts[shard] = contact with { HasEnded = true };
         }
 
         var isSaved = await ballots.SaveAsync();
@@ -84,5 +88,11 @@ internal sealed class Voter(Node node, BallotFile ballots)
         : PrimaryView.Present;
 
     /// <summary>Holds the last claim or heartbeat that this node accepted for a shard. A claim has no term.</summary>
-    private sealed record Contact(string Primary, TimeSpan Time, Term? Term, bool IsClosed = false);
+    private sealed record Contact(string Primary, TimeSpan Time, Term? Term)
+    {
+        public bool IsClosed { get; init; }
+
+        /// <summary>Gets a value indicating whether the primary has reported that it stepped down, or that its server exited.</summary>
+        public bool HasEnded { get; init; }
+    }
 }
