@@ -17,18 +17,27 @@ expand_sources() {
   done <"$1"
 }
 
+# The recorded script of a node omits the agent.
+print_agent() {
+  sed 's/^/#runtime /' NodeAgent/bin/Release/net10.0/NodeAgent.runtimeconfig.json
+  printf '\n#agent %s\n' "$(gzip -c NodeAgent/bin/Release/net10.0/NodeAgent.dll | base64 -w0)"
+}
+
 tests/suites/containers/build-image.sh $BUILT_IMAGE
+tests/suites/containers/build-node-images.sh
 docker image inspect $API_IMAGE >/dev/null 2>&1 || tests/suites/containers/build-project-images.sh ApiService
-cp -r $recorded/compose-of-every-method "$work/compose"
-mkdir "$work/compose/scripts"
-expand_sources $recorded/scripts/pair.sh >"$work/compose/scripts/pair.sh"
+mkdir -p "$work/compose/nodes"
+cp $recorded/compose-of-every-method/{docker-compose.yaml,.env} "$work/compose"
+{ expand_sources $recorded/compose-of-every-method/pair.sh | grep -v '^#agent ' && print_agent; } >"$work/compose/nodes/pair.sh"
+expand_sources $recorded/scripts/_runtime.sh >"$work/compose/nodes/_runtime.sh"
 prepare
 key=key-$(openssl rand -hex 16)
 access="{ environment: { Access__Key: $key } }"
-echo "services: { pair-2: { mem_limit: 1g }, api: $access, web: $access }" >>"$work/compose/docker-compose.override.yaml"
+echo "services: { 0-node-runtime: { image: '$runtime_image' }, pair-2: { mem_limit: 1g }, api: $access, web: $access }" \
+  >>"$work/compose/docker-compose.override.yaml"
 sed -i 's/^[A-Z]/export &/' "$work/compose/.env"
-sed -i 's/$/\r/' "$work/compose"/{.env,scripts/pair.sh,docker-compose.yaml}
-chmod a+r "$work/compose/scripts/pair.sh"
+sed -i 's/$/\r/' "$work/compose"/{.env,nodes/*.sh,docker-compose.yaml}
+chmod a+r "$work/compose"/nodes/*.sh
 
 prints() { [ "$("${@:2}")" = "$1" ]; }
 store() { docker exec every-method-store "$@"; }
