@@ -6,12 +6,16 @@ namespace NodeAgent.Core.Messages;
 /// <param name="Floors">For each node that has missed writes, the position that its copy must reach before it can be promoted.</param>
 internal sealed record Ballot(long Epoch, string? Primary, IReadOnlyDictionary<string, Position> Floors)
 {
+    /// <summary>The key of the floor that applies to every node, including those that the primary doesn't know to have a copy.</summary>
+    public const string AnyNode = "*";
+
     public static Ballot Empty { get; } = new(0, null, new Dictionary<string, Position>());
 
     /// <summary>Returns whether this ballot has the claim of another one, or a newer claim, and all of its floors.</summary>
     public bool Includes(Ballot other) => Epoch >= other.Epoch && other.Floors.All(floor => GetFloor(floor.Key) >= floor.Value);
 
-    public Position GetFloor(string node) => Floors.GetValueOrDefault(node);
+    public Position GetFloor(string node) =>
+        Floors.GetValueOrDefault(AnyNode) is var common && Floors.GetValueOrDefault(node) is var own && own > common ? own : common;
 
     /// <summary>Returns a ballot with the newer claim and the higher floors. It's this instance if nothing changes.</summary>
     public Ballot Merge(Ballot other) =>

@@ -137,7 +137,7 @@ internal sealed class Election
     {
         var origin = copies.Find(IsOrigin);
         var others = copies.Where(one => !ReferenceEquals(one, origin))
-            .OrderByDescending(HasReachedFloor)
+            .OrderByDescending(one => one.Copy!.Position.Epoch > 0 && HasReachedFloor(one))
             .ThenByDescending(one => one.Copy!.Position)
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)

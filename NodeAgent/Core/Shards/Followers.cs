@@ -6,7 +6,7 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Sends a primary's heartbeats, and keeps each node's latest reply. A slow node doesn't delay the others.</summary>
 internal sealed class Followers(Shard shard)
 {
-    /// <summary>The time for which a replica can be disconnected before the writes that it misses keep it from being promoted.</summary>
+    /// <summary>The time for which a replica can lack a write before that keeps it from being promoted.</summary>
     /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
     private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
 
@@ -18,6 +18,7 @@ internal sealed class Followers(Shard shard)
 
     private readonly Node _node = shard.Node;
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
+    private TimeSpan? _commonFloorDue;
 
     /// <summary>Gets the last replies of the nodes that are responding.</summary>
     public IEnumerable<NodeStatus> Statuses =>
@@ -33,6 +34,9 @@ internal sealed class Followers(Shard shard)
     public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending()
         .FirstOrDefault(time => time is not null
             && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
+
+    /// <summary>Returns the floor that excludes all copies from earlier epochs, once a term has accepted a write.</summary>
+    public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
 
     /// <summary>Starts to send heartbeats to a node outside the shape that is still replicating.</summary>
     public void Add(string name) => Get(name);
@@ -76,12 +80,22 @@ internal sealed class Followers(Shard shard)
     /// <summary>Returns the floors for the replicas that have been missing writes for a while.</summary>
     public IEnumerable<KeyValuePair<string, Position>> FindFloors(Term term)
     {
+        if (GetCommonFloor(term) is var common && common > shard.Ballots[term.Shard].GetFloor(Ballot.AnyNode)
+            && _node.Now >= (_commonFloorDue ??= _node.Now + MissedWritesGrace))
+        {
+            yield return new(Ballot.AnyNode, common);
+        }
+
         foreach (var name in shard.Rules.Members.Where(name => name != _node.Name))
         {
             var follower = Get(name);
             if (IsLinked(follower))
             {
                 (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
+                if (follower.IsLagging)
+                {
+                    yield return new(name, term.LastWrite);
+                }
             }
             else if (term.LastWrite > follower.Received && term.LastWrite > term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
@@ -117,6 +131,8 @@ internal sealed class Followers(Shard shard)
         var isNews = !vote.IsAccepted || !(sentAt - follower.ConfirmedAt < shard.Voter.Lease)
             || vote.Selected is not null || vote.IsAnnounced != follower.Status?.Vote!.IsAnnounced;
         (follower.Status, follower.RepliedAt) = (status, _node.Now);
+        follower.Awaited = status.Copy?.Position < follower.Awaited.Write ? follower.Awaited : (request.Term!.LastWrite, sentAt);
+        follower.IsLagging = sentAt - follower.Awaited.Since >= MissedWritesGrace;
         if (vote.IsAccepted)
         {
             (follower.ConfirmedAt, follower.Saved) = (sentAt, vote.IsUnsaved ? null : request.Ballot);
@@ -152,5 +168,10 @@ internal sealed class Followers(Shard shard)
         public Position Received { get; set; }
 
         public TimeSpan? NextFloor { get; set; }
+
+        /// <summary>Gets or sets the oldest write that a heartbeat has reported, and that a replica isn't known to have.</summary>
+        public (Position Write, TimeSpan Since) Awaited { get; set; }
+
+        public bool IsLagging { get; set; }
     }
 }

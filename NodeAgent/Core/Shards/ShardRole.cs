@@ -87,7 +87,9 @@ internal class ShardRole : Role
 
         _node.Peers.SetReachable(request.Sender, isReachable: true);
         var isOwnShard = request.Shard == Shard.Copy.Shard || Shard.Rules.Members.Contains(request.Sender);
-        if (request.Kind is RequestKind.Status or RequestKind.Claim && Shard.Server is not null && _node.IsServerRunning)
+        var needsPosition = request.Kind is RequestKind.Status or RequestKind.Claim
+            || (request.Kind == RequestKind.Heartbeat && Shard.Copy.IsSynchronized && request.Term?.LastWrite > Shard.Copy.Position);
+        if (needsPosition && Shard.Server is not null && _node.IsServerRunning)
         {
             await (isOwnShard ? Shard.PollAsync() : (Task)Shard.Rules.RefreshAsync());
         }

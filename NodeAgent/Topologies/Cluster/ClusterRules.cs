@@ -119,7 +119,10 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     {
         // Only a shard's own nodes get regular heartbeats, so the cluster's failure detection replaces their timeout.
         var entries = View.Where(one => GetName(one) == vote.Ballot.Primary).ToList();
-        var hasFailed = View.Count > 1 && entries.TrueForAll(one => one.Flags.Contains("fail") || one.Flags.Contains("fail?"));
+
+        // The server stops checking a node once it has found another one at that node's address.
+        var hasFailed = View.Count > 1 && entries.TrueForAll(one => one.Flags.Contains("fail") || one.Flags.Contains("fail?")
+            || (one.Flags.Contains("noaddr") && vote.Primary == PrimaryView.Silent));
         return vote with { Primary = hasFailed ? PrimaryView.Silent : vote.IsClosed ? PrimaryView.Exited : PrimaryView.Present };
     }
 

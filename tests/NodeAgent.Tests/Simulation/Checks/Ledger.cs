@@ -150,7 +150,7 @@ internal sealed class Ledger(World world)
         var missing = shard.FindMissing(null).ToHashSet();
         foreach (var node in nodes)
         {
-            var copy = node.Redis is { HasLoaded: true } server ? server.Data : RedisStorage.ReadFiles(node.Disk);
+            var copy = node.Redis is { HasLoaded: true } server ? server.Data : RedisStorage.ReadFiles(node);
             for (; copy is not null; copy = copy.Previous)
             {
                 missing.Remove(copy);

@@ -28,6 +28,9 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
 
     public Disk Disk { get; private set; } = new(world.Scheduler);
 
+    /// <summary>Gets or sets a value indicating whether the server has shut down, and has saved a snapshot.</summary>
+    public bool HasFinalSnapshot { get; set; }
+
     public List<Socket> Sockets { get; } = [];
 
     /// <summary>Gets the running agent's host, or null if the container isn't running.</summary>

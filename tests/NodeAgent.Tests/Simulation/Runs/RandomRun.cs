@@ -237,10 +237,10 @@ internal sealed class RandomRun
 
     private void Finish()
     {
-        // A surplus node that was killed isn't restarted, so the operator restores the previous size before trying again.
+        // A surplus node that is down isn't restarted, so the operator restores the previous size before trying again.
         var shape = _world.Shape;
         _world.CancelAim();
-        if (_world.Nodes.Exists(node => !_world.IsMember(node) && node.LastFault + node.Faults > 0))
+        if (_world.Nodes.Exists(node => !_world.IsMember(node) && (node.LastFault + node.Faults > 0 || !node.IsRunning)))
         {
             _world.Resize(_largest);
             _world.Recover();

@@ -77,7 +77,7 @@ internal sealed class RedisServer : Server
             }
 
             Scheduler.Log(Process.Name, $"loaded {Data}");
-            HasLoaded = true;
+            (HasLoaded, Node.HasFinalSnapshot) = (true, false);
             Replication.Restore(loaded);
             Cluster?.Start();
             Process.Every(1000, Tick);

@@ -46,8 +46,9 @@ internal sealed class RedisStorage(RedisServer server)
 
     private long Now => server.Node.World.Scheduler.Now;
 
-    /// <summary>Returns the copy that a node's files have.</summary>
-    public static Write? ReadFiles(Disk disk) => ((disk.Find(AofPath) ?? disk.Find(SnapshotPath))?.Content as Dataset)?.Data;
+    /// <summary>Returns the copy that a node's files have. A snapshot counts only if it's from the last shutdown.</summary>
+    public static Write? ReadFiles(SimulatedNode node) =>
+        ((node.Disk.Find(AofPath) ?? (node.HasFinalSnapshot ? node.Disk.Find(SnapshotPath) : null))?.Content as Dataset)?.Data;
 
     /// <summary>Returns the data to start with, or null if the server can't start. With an AOF, Redis ignores any snapshot.</summary>
     public Dataset? Load()
@@ -129,7 +130,8 @@ internal sealed class RedisStorage(RedisServer server)
 
         WriteBuffer(force: true);
         _aof?.Flush();
-        return !HasSavePoints || Save();
+        server.Node.HasFinalSnapshot = HasSavePoints && Save();
+        return !HasSavePoints || server.Node.HasFinalSnapshot;
     }
 
     private DiskFile? CreateAof(Write? data) =>
