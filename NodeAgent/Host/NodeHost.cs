@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using NodeAgent.Core;
 using NodeAgent.Core.Messages;
@@ -82,7 +83,7 @@ internal sealed class NodeHost : INodeHost
     /// <summary>Starts to listen for other agents, and to watch the core.</summary>
     public void Start(IAgent agent)
     {
-        _peers.Start(agent);
+        _peers.Start(agent, new(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, AgentSettings.AgentPort));
         _watchdog.Start(() =>
         {
             Log($"exiting, because the agent has been stuck for {Watchdog.MaxTicks} seconds");

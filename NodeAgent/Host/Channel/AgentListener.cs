@@ -26,11 +26,11 @@ internal sealed class AgentListener(Identity identity, IAgent agent, Action<Agen
     private readonly List<AgentConnection> _connections = [];
     private Socket? _listener;
 
-    /// <summary>Starts to listen on an address, or on all IPv4 and IPv6 addresses if it's null.</summary>
-    public void Start(IPAddress? address, int port)
+    /// <summary>Starts to listen. The address <see cref="IPAddress.IPv6Any"/> includes IPv4.</summary>
+    public void Start(IPEndPoint endpoint)
     {
         _listener = new(SocketType.Stream, ProtocolType.Tcp);
-        _listener.Bind(new IPEndPoint(address ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any), port));
+        _listener.Bind(endpoint);
         _listener.Listen(MaxHandshakes);
         EventLoop.Detach(AcceptAsync(_listener));
     }

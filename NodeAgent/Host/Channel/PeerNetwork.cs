@@ -16,13 +16,11 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
     private IAgent? _agent;
 
     /// <summary>Starts to pass requests and events to the core.</summary>
-    /// <param name="agent">The core.</param>
-    /// <param name="address">The local address to listen on, or null for all addresses.</param>
-    public void Start(IAgent agent, IPAddress? address = null)
+    public void Start(IAgent agent, IPEndPoint endpoint)
     {
         _agent = agent;
         _listener = new(identity, agent, connection => GetLink(connection.Peer).OnIncoming(connection));
-        _listener.Start(address, port);
+        _listener.Start(endpoint);
     }
 
     public Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout) => GetLink(node).AskAsync(request, timeout);
