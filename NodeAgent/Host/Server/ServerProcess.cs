@@ -21,7 +21,9 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
     /// <summary>The time to wait for a killed server, which can be blocked by its disk.</summary>
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly Lock _gate = new();
     private volatile Process? _process;
+    private bool _isExiting;
 
     public async Task<ServerExit> RunAsync(string configurationPath)
     {
@@ -34,7 +36,10 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
         Process process;
         try
         {
-            _process = process = Process.Start(start)!;
+            lock (_gate)
+            {
+                _process = process = _isExiting ? throw new Win32Exception("The agent is exiting.") : Process.Start(start)!;
+            }
         }
         catch (Win32Exception exception)
         {
@@ -68,6 +73,12 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
     /// <summary>Kills the server before the agent exits, because peers take that exit as evidence. It's thread-safe.</summary>
     public void KillAndWait()
     {
+        // The core can still be running, and would restart the server.
+        lock (_gate)
+        {
+            _isExiting = true;
+        }
+
         try
         {
             Stop(kill: true);
