@@ -1,0 +1,112 @@
+using System.Text;
+using NodeAgent.Core.Nodes;
+using NodeAgent.Host.Common;
+using RedisLib;
+using TestServers;
+
+namespace NodeAgent.Tests.Host;
+
+public sealed class ServerTests
+{
+    private const int KilledCode = 137;
+
+    [Fact]
+    public async Task Replies_stay_in_order_after_a_timeout_and_a_killed_connection_is_reopened()
+    {
+        await using var server = new TestServer();
+        server.Start();
+        await server.WaitAsync();
+
+        var blocked = await server.SendAsync(
+            TimeSpan.FromMilliseconds(50), RedisCommand.Create("BLPOP", "list", 0), RedisCommand.Create("SET", "key", "earlier"));
+        var later = server.QueryAsync("GET", "key");
+        Assert.Null(blocked);
+        Assert.NotNull(await server.SendAsync(server.Port, RedisCommand.Create("RPUSH", "list", "item")));
+        Assert.Equal("earlier", await later);
+
+        Assert.Equal(1, (await server.SendAsync(server.Port, RedisCommand.Create("CLIENT", "KILL", "TYPE", "normal")))?[0].AsInt64());
+        await server.WaitAsync();
+        Assert.Equal(Credentials.AgentUser, await server.QueryAsync("ACL", "WHOAMI"));
+    }
+
+    [Fact]
+    public async Task An_exit_has_the_code_and_the_last_output_and_later_commands_fail_at_once()
+    {
+        await using var invalid = new TestServer();
+        await using var killed = new TestServer();
+        invalid.Start(["no-such-setting 1"]);
+        killed.Start();
+        await killed.WaitAsync();
+        var process = (await killed.QueryAsync("INFO", "server"))!.Split("process_id:")[1].Split('\r')[0];
+
+        Assert.Equal(0, Libc.Kill(int.Parse(process), Libc.KillSignal));
+
+        Assert.Equal(KilledCode, (await killed.Exit).Code);
+        Assert.Null(await killed.SendAsync(TimeSpan.FromHours(1), RedisCommand.Create("PING")).WaitAsync(Eventually.DefaultDeadline));
+        Assert.Equal(1, (await invalid.Exit).Code);
+        Assert.Contains("no-such-setting", (await invalid.Exit).Output);
+    }
+
+    [Fact]
+    public async Task Renamed_and_disabled_commands_still_work_for_the_agent()
+    {
+        await using var server = new TestServer();
+        server.Start(["rename-command acl \"\"", "RENAME-COMMAND ECHO 'say it'", "rename-command 'say it' say", "rename-command GET ''"]);
+        await server.WaitAsync();
+
+        Assert.Equal(Credentials.AgentUser, await server.QueryAsync("ACL", "WHOAMI"));
+        Assert.Equal("text", await server.QueryAsync("ECHO", "text"));
+        Assert.StartsWith("ERR unknown command", await server.QueryAsync("GET", "key"));
+    }
+
+    [Fact]
+    public async Task A_user_has_its_password_although_the_file_does_not()
+    {
+        const string Password = "a \"b\" \\ $c @host@";
+        await using var server = new TestServer();
+        server.Environment["PASSWORD_OF_APP"] = Password + "\r\n";
+        server.Start(users: [new("app", "~* +@all", "PASSWORD_OF_APP")]);
+        await server.WaitAsync();
+
+        Assert.Equal("OK", await server.QueryAsync("AUTH", "app", Password));
+        Assert.DoesNotContain("$c", await File.ReadAllTextAsync(server.ConfigurationPath));
+        Assert.True(OperatingSystem.IsWindows()
+            || File.GetUnixFileMode(server.ConfigurationPath) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+    }
+
+    [Fact]
+    public async Task Only_nodes_with_the_same_secret_trust_each_other()
+    {
+        await using var primary = new TestServer();
+        await using var peer = new TestServer();
+        await using var stranger = new TestServer();
+        string[] replica = ["tls-replication yes", $"replicaof 127.0.0.1 {primary.TlsPort}"];
+        primary.Start(["repl-diskless-sync no"], hasPeerTls: true);
+        await primary.WaitAsync();
+        stranger.Environment["PEER_SECRET"] = "another secret";
+        stranger.Start([.. replica, $"logfile {stranger.LogPath}"], hasPeerTls: true);
+        peer.Start(replica, hasPeerTls: true);
+
+        await Eventually.Is(async () => (await peer.QueryAsync("INFO", "replication"))!.Contains("master_link_status:up"));
+        await Eventually.Is(() => File.ReadAllText(stranger.LogPath).Contains("Error condition on socket for SYNC"));
+        Assert.Contains("connected_slaves:1", await primary.QueryAsync("INFO", "replication"));
+    }
+
+    [Theory]
+    [InlineData("cache", true)]
+    [InlineData("other", false)]
+    public async Task The_agent_requires_a_certificate_for_the_name_of_the_topology(string host, bool isAccepted)
+    {
+        var certificate = TestCertificate.Create(host);
+        await using var server = new TestServer();
+        server.Environment["TLS_AUTHORITY"] = certificate.Certificate.ReplaceLineEndings("\r\n");
+        server.Environment["TLS_CERTIFICATE"] = Convert.ToBase64String([0xFF, 0xFE, .. Encoding.Unicode.GetBytes(certificate.Certificate)]);
+        server.Environment["TLS_KEY"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(certificate.Key)) + "\n";
+        server.Start(["tls-auth-clients no"], usesTls: true);
+
+        await Eventually.Is(async () => await server.QueryAsync("PING") is not null || !server.Log.IsEmpty);
+
+        Assert.Equal(isAccepted ? "PONG" : null, await server.QueryAsync("PING"));
+        Assert.Equal(!isAccepted, server.Log.Any(line => line.Contains("valid for the host name cache")));
+    }
+}
