@@ -37,6 +37,8 @@ internal sealed class SimulatedHost : INodeHost
         Scheduler.After(WatchdogTimeout, Watch);
     }
 
+    public Agent Agent => _agent;
+
     public Process Process { get; }
 
     public Server? Server { get; private set; }
