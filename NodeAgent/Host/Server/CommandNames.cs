@@ -9,7 +9,8 @@ namespace NodeAgent.Host.Server;
 /// <summary>Applies the user's <c>rename-command</c> settings. A disabled command that the agent needs gets a secret name.</summary>
 internal sealed class CommandNames
 {
-    private static readonly string[] Required = ["ACL", "CLIENT", "CONFIG", "REPLICAOF", "ROLE"];
+    private static readonly string[] Required =
+        ["ACL", "BGREWRITEAOF", "BGSAVE", "CLIENT", "CLUSTER", "CONFIG", "DBSIZE", "EXEC", "FUNCTION", "MULTI", "REPLICAOF", "ROLE"];
 
     private readonly Dictionary<string, byte[]> _names = new(StringComparer.OrdinalIgnoreCase);
 
