@@ -92,11 +92,11 @@ internal sealed class AgentListener(Identity identity, IAgent agent, Action<Agen
 
         async Task HandleAsync(Frame frame)
         {
-            if (running < MaxRequests && MessageJson.ReadRequest(frame.Body) is { } request
+            if (running < MaxRequests && RecordJson.Read<Request>(frame.Body) is { } request
                 && (isOperator || (request.Kind != RequestKind.Command && request.Sender == connection.Peer)))
             {
                 running++;
-                connection.Send(new(frame.Id, MessageJson.Write(await agent.HandleAsync(request))));
+                connection.Send(new(frame.Id, RecordJson.Write(await agent.HandleAsync(request))));
                 running--;
             }
         }

@@ -25,7 +25,7 @@ internal sealed class RequestSender(AgentConnection connection)
 
         var id = ++_lastId;
         var reply = _pending[id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        connection.Send(new(id, MessageJson.Write(request)));
+        connection.Send(new(id, RecordJson.Write(request)));
         _waitingSince ??= Deadline.Now;
         var status = await deadline.GetAsync(reply.Task);
         _ = _pending.Remove(id);
@@ -38,7 +38,7 @@ internal sealed class RequestSender(AgentConnection connection)
         var hasExited = await connection.ReceiveAsync(frame =>
         {
             _waitingSince = null;
-            _ = _pending.GetValueOrDefault(frame.Id)?.TrySetResult(MessageJson.ReadStatus(frame.Body));
+            _ = _pending.GetValueOrDefault(frame.Id)?.TrySetResult(RecordJson.Read<NodeStatus>(frame.Body));
         });
         Close();
         return hasExited;
