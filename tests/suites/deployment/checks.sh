@@ -20,7 +20,8 @@ published_shape() { sed -n "/^  $topology-1:/,/NODE_SHAPE/s/.*NODE_SHAPE: \"\(.*
 
 end() {
   printf '%s: %s\n' "$topology" "$*" >&2
-  for machine in "${machines[@]}"; do
+  # Include the machines that a resize has removed.
+  for machine in $(printf '%s\n' "${!script_of[@]}" | grep -vF . | sort); do
     printf -- '-- %s: %s\n' "$machine" "$(ask "$machine" role | head -n 5 | tr '\n' ' ')"
     grep "^$machine: " "$world/$machine/log" | tail -n 5
   done >&2

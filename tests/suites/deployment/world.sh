@@ -106,7 +106,7 @@ lose_volume() { find "$world/$1/data" -mindepth 1 -delete; }
 on() {
   local first variables
   first=$(pgrep -P "$(cat "$world/$1/pid")") && mapfile -d '' variables <"/proc/$first/environ" || { echo "$1 isn't running" && return 1; }
-  nsenter --target "$first" --net --mount --pid --root env -i "${variables[@]}" /bin/sh "/topology/$2" "${@:3}"
+  nsenter --target "$first" --net --mount --pid --root --wd env -i "${variables[@]}" /bin/sh "/topology/$2" "${@:3}"
 }
 
 # swap_addresses NAME OTHER: exchanges the IP addresses of two stopped machines.
