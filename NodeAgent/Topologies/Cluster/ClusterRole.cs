@@ -127,7 +127,7 @@ internal sealed class ClusterRole : ShardRole
                 await _node.WaitWhileActiveAsync(check(last = _rules.View, myself));
             }
 
-            await _node.WaitWhileActiveAsync(_node.DelayAsync(getInterval()));
+            await _node.WaitWhileActiveAsync(_node.DelayAsync(last is null ? BusyInterval : getInterval()));
         }
     }
 
@@ -139,6 +139,7 @@ internal sealed class ClusterRole : ShardRole
 
     private async Task RepairAsync(IReadOnlyList<ClusterNode> view, ClusterNode myself)
     {
+        await _peers.ConfigureReplicationAsync();
         await _peers.FollowMasterAsync(view, myself);
 
         // A node that is being removed would rejoin the cluster after the others have forgotten it.

@@ -2,6 +2,7 @@ using NodeAgent.Core.Nodes;
 using NodeAgent.Topologies.Cluster.Observation;
 using RedisLib;
 using RedisLib.Administration;
+using RedisLib.Administration.Replication;
 
 namespace NodeAgent.Topologies.Cluster.Repair;
 
@@ -14,6 +15,19 @@ internal sealed class PeerRepair(Node node)
     private IReadOnlyList<ClusterNode> _previous = [];
     private TimeSpan _lastComplete = node.Now;
     private (string Id, RedisEndpoint? Endpoint)? _verifiedMaster;
+    private bool? _needsTlsPort;
+
+    /// <summary>Turns TLS on for replication if the bus has it on Redis 7.0, whose replicas then use the master's TLS port.</summary>
+    public async Task ConfigureReplicationAsync()
+    {
+        if (_needsTlsPort is null && node.Settings.PeerTlsPort != 0
+            && await node.QueryAsync(RedisCommand.Create("INFO", "server")) is { } reply)
+        {
+            var isNeeded = reply.AsString().Contains("redis_version:7.0.", StringComparison.Ordinal);
+            var isDone = !isNeeded || await node.RunAsync(RedisCommand.Create("CONFIG", "SET", "tls-replication", "yes"));
+            _needsTlsPort = isDone ? isNeeded : null;
+        }
+    }
 
     /// <summary>Sends <c>CLUSTER MEET</c> for each member that the server isn't connected to at the member's current address.</summary>
     public async Task MeetAsync(IReadOnlyList<ClusterNode> view)
@@ -59,17 +73,18 @@ internal sealed class PeerRepair(Node node)
         }
 
         if (_verifiedMaster == (master.Id, endpoint) || await node.QueryAsync(RedisCommand.Create("INFO", "replication")) is not { } reply
-            || InfoReply.Parse(reply.AsString()).GetValueOrDefault("master_host") is not { } current)
+            || RoleReply.ParseInfo(reply.AsString())?.Master is not { } current)
         {
             return;
         }
 
-        if (current == endpoint.Host)
+        // A master's port changes too if its bus didn't use TLS before.
+        if (current.Host == endpoint.Host && !(_needsTlsPort == true && current.Port == node.Settings.Port))
         {
             _verifiedMaster = (master.Id, endpoint);
         }
         else if (await ClusterServer.ReadAsync(node.Host, node.Endpoint, agent: null, Node.ReplyTimeout) is { } server
-            && server.Myself.MasterId == master.Id && server.Report.Role!.Master?.Host == current)
+            && server.Myself.MasterId == master.Id && server.Report.Role!.Master == current)
         {
             // The view can be a second old, so the check above confirms that the replica hasn't been given another master.
             node.Host.Log($"replicating from {master.HostName} at its new address, {endpoint.Host}");
