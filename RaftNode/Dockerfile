@@ -20,10 +20,10 @@ RUN architecture=$(echo "${TARGETARCH:-$(uname -m)}" | sed -e s/amd64/x64/ -e s/
 
 # Specify the platform, because Podman would otherwise reuse the platform of the previous stage.
 FROM --platform=${TARGETPLATFORM:-linux} ${BASE_IMAGE}
-# The server requires the OpenSSL library, and the startup script of a published node with TLS requires the openssl command.
-# Backups to cloud storage also require the CA certificates. Skip the download if the base image already has OpenSSL.
-RUN dpkg --status openssl >/dev/null 2>&1 || \
-    { apt-get update && apt-get install --yes --no-install-recommends openssl ca-certificates && rm -rf /var/lib/apt/lists/*; }
+# The server requires the OpenSSL library, and backups to cloud storage require the CA certificates. A published node also requires sh,
+# base64, gzip and sed, which Debian includes. Skip the download if the base image already has both packages.
+RUN dpkg --status libssl3 ca-certificates >/dev/null 2>&1 || \
+    { apt-get update && apt-get install --yes --no-install-recommends libssl3 ca-certificates && rm -rf /var/lib/apt/lists/*; }
 # Use a numeric user ID so that orchestrators can verify that the container doesn't run as root. The official Redis images also use 999.
 RUN useradd --system --uid 999 --user-group --no-create-home --home-dir /data raftnode && \
     install --directory --owner 999 --group 999 /data /backup

@@ -76,8 +76,8 @@ internal static class SettingConflicts
         "auth" or "ping" or "info" => true,
         "psync" or "sync" or "replconf" => Replicates(node),
         "publish" or "subscribe" => node.Kind == NodeKind.Monitored,
-        "acl" => node.IsRaftNode && node.Kind != NodeKind.Raft,
-        "config" or "client" or "replicaof" => node.IsRaftNode && Replicates(node),
+        "acl" or "client" => node.IsRaftNode && node.Kind != NodeKind.Raft,
+        "config" or "replicaof" or "role" => node.IsRaftNode && Replicates(node),
         "raft.info" or "raft.cluster" or "raft.node" or "raft.transfer_leader" => node.Kind == NodeKind.Raft,
         _ => false,
     };

@@ -74,11 +74,12 @@ internal sealed partial class AzureMock : IDisposable
 
     private static bool IsCreatedOnce(JsonNode resource) => (string?)resource["kind"] == CreatedOnce;
 
-    /// <summary>Copies a resource without a node's script, because a few scripts exceed the size limit of a Bicep string.</summary>
+    /// <summary>Copies a resource without a node's scripts, because they exceed the size limit of a Bicep string.</summary>
     private static JsonNode WithoutScript(JsonNode resource)
     {
         var copy = resource.DeepClone();
-        (copy["properties"]?["configuration"]?["secrets"] as JsonArray)?.RemoveAll(secret => (string?)secret!["name"] == "script");
+        (copy["properties"]?["configuration"]?["secrets"] as JsonArray)?.RemoveAll(
+            secret => ((string)secret!["name"]!).Contains("script", StringComparison.Ordinal));
         return copy;
     }
 

@@ -144,7 +144,7 @@ public sealed class PublicationTests
                 .WithReference(builder.AddRedis("new").WithReplication().PublishAsContainer());
         });
 
-        Assert.Matches("\n\nNEW_PASSWORD=\nOLD_CONNECTIONSTRING=\nCOMPOSE", files["compose/.env"]);
+        Assert.Matches("\n\nNEW_PASSWORD=\nNEW_NODE_SECRET=\nOLD_CONNECTIONSTRING=\nCOMPOSE", files["compose/.env"]);
     }
 
     [Theory]

@@ -23,7 +23,9 @@ internal static class TargetTools
     /// </remarks>
     public static Task<string> ComposeConfigurationAsync(string folder) =>
         Tool.RunAsync(
-            "sh", ["-c", "docker-compose config $(docker-compose config --help | grep -q json && echo --format=json)"], folder);
+            "sh",
+            ["-c", "CACHE_NODE_SECRET=secret docker-compose config $(docker-compose config --help | grep -q json && echo --format=json)"],
+            folder);
 
     public static async Task<string> KubectlAsync(string folder, string arguments, string input = "")
     {

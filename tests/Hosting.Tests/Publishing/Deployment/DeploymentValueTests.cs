@@ -1,3 +1,6 @@
+using Aspire.Hosting.Docker;
+using RedisTopologies.Hosting.Publishing;
+
 namespace Hosting.Tests.Publishing.Deployment;
 
 /// <summary>Tests the parameter values that <c>aspire deploy</c> writes to <c>.env</c> files.</summary>
@@ -75,6 +78,20 @@ public sealed class DeploymentValueTests : DeploymentTest
         Assert.Empty(await DeployAsync(settings));
 
         Assert.Matches($"\nCACHE_NODE_SECRET={expected}\n", await File.ReadAllTextAsync(Run.GetPath(file)));
+    }
+
+    [Fact]
+    public async Task In_Aspires_Compose_environment_the_node_secret_is_read_from_the_nodes()
+    {
+        RedisTopologyResource? topology = null;
+        Application = builder => topology = builder.AddResource(new DockerComposeEnvironmentResource()).ApplicationBuilder
+            .AddRedisServer("cache").PublishAsContainer().Resource;
+        Tools.Containers["cache-1"] = "running none 0 0";
+        Tools.Replies["\"PEER_SECRET\"}}"] = FakeTools.Success("PEER_SECRET=Deployed");
+
+        Assert.Empty(await DeployAsync());
+
+        Assert.Equal("Deployed", await topology!.Publication!.NodeSecret.GetValueAsync(CancellationToken.None));
     }
 
     [Fact]

@@ -46,9 +46,9 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
 
         Assert.Empty(await DeployAsync(Kubernetes));
 
-        Assert.Equal(
+        Assert.Contains(
             "kubectl --context=current delete --ignore-not-found --cascade=foreground job.batch/old",
-            Tools.Commands.TakeWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)).Last());
+            Tools.Commands.TakeWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class EnvironmentTests : IDisposable
             }
         }));
 
-        Assert.Equal(["app", "cache-1"], environment.Workloads.Keys);
+        Assert.Equal(["app", "cache-node-runtime", "cache-1"], environment.Workloads.Keys);
         Assert.False(Directory.Exists(_run.GetPath("")));
     }
 
@@ -172,7 +172,7 @@ public sealed class EnvironmentTests : IDisposable
             builder.AddRedis("cache").WithComputeEnvironment(builder.CreateResourceBuilder(_environment)).WithRaft();
         });
 
-        Assert.Equal(["cache-1", "cache-2", "cache-3"], _environment.Workloads.Keys);
+        Assert.Equal(["cache-node-runtime", "cache-1", "cache-2", "cache-3"], _environment.Workloads.Keys);
         Assert.DoesNotMatch("is ignored|is excluded|isn't published|without TLS", _run.Log);
     }
 
@@ -188,7 +188,7 @@ public sealed class EnvironmentTests : IDisposable
             builder => AddApp(builder.AddResource(environment).ApplicationBuilder.AddRedisServer("cache").PublishAsContainer()),
             "--publisher=compose"));
 
-        Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/scripts/cache.sh")));
+        Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/nodes/cache.sh")));
         Assert.Equal(!isWritten, environment.Workloads.ContainsKey("cache-1"));
     }
 

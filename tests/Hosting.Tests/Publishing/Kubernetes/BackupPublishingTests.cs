@@ -18,7 +18,7 @@ public sealed class BackupPublishingTests
         Assert.All([published.GetNodePod("orders"), restore.JobTemplate.Spec.Template.Spec], pod =>
             Assert.Single(pod.Volumes, volume => volume.PersistentVolumeClaim?.ClaimName == "orders-backup"));
         Assert.Contains(restore.JobTemplate.Spec.Template.Spec.Containers[0].Env, variable => variable.Value == "--databases 32");
-        Assert.Contains("\nraft.backup /backup/orders\n", published.Files["kubernetes/orders.sh"], StringComparison.Ordinal);
+        Assert.Contains("\"raft.backup /backup/orders\"", published.Files["kubernetes/orders.sh"], StringComparison.Ordinal);
         Assert.Contains("\nname=orders\npublished_nodes=3\n", published.Files["kubernetes/orders-restore.sh"], StringComparison.Ordinal);
         Assert.DoesNotContain("Warning", published.Log, StringComparison.Ordinal);
     }

@@ -55,7 +55,7 @@ public sealed class MonitoringTests
         Assert.Equal(port, GetMetricsPorts(published, "orders").Cast<int?>().SingleOrDefault());
         Assert.Equal(
             $"http-port {port ?? 0}",
-            published.Files["kubernetes/orders.sh"].Split('\n').Single(line => line.StartsWith("http-port", StringComparison.Ordinal)));
+            published.Files["kubernetes/orders.sh"].Split('"').Single(text => text.StartsWith("http-port", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -113,7 +113,23 @@ public sealed class WorkloadOptionsTests
         var rules = Assert.Single(published.All<V1NetworkPolicy>()).Spec.Ingress.Select(rule =>
             $"{string.Join(',', rule.Ports.Select(port => port.Port.Value))} from " + string.Join(',', rule.FromProperty.Select(peer =>
                 peer.PodSelector?.MatchLabels?.Single().Value ?? $"namespace {peer.NamespaceSelector?.MatchLabels.Single().Value}")));
-        Assert.Equal(["6379,16379 from cache", "6379 from client,script,true,namespace shop,namespace jobs"], rules);
+        Assert.Equal(["6379,16379,6380,6390 from cache", "6379 from client,script,true,namespace shop,namespace jobs"], rules);
+    }
+
+    [Theory]
+    [InlineData("compose", "compose/docker-compose.yaml")]
+    [InlineData("kubernetes", "kubernetes/cache.yaml")]
+    [InlineData("manifest", "cache.bicep")]
+    public async Task The_runtime_image_replaces_the_default_on_every_target(string target, string file)
+    {
+        using var application = new PublishedApp();
+
+        var files = await application.PublishAsync(target, builder => builder.AddRedisReplication("cache").PublishAsContainer()
+            .WithImage("registry.example/redis").WithWorkloadOptions(options => options.RuntimeImage = "registry.example/runtime:10.0"));
+
+        Assert.Contains("registry.example/runtime:10.0", files[file], StringComparison.Ordinal);
+        Assert.DoesNotContain("mcr.microsoft.com", files[file], StringComparison.Ordinal);
+        Assert.DoesNotContain("RuntimeImage", application.Log, StringComparison.Ordinal);
     }
 
     [Fact]

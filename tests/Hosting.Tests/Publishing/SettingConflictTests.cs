@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RedisLib;
+using RedisTopologies.Hosting.Publishing;
+
+namespace Hosting.Tests.Publishing;
+
+/// <summary>Tests which redis.conf settings stop publishing.</summary>
+public sealed class SettingConflictTests
+{
+    [Theory]
+    [InlineData(RedisMode.MasterReplica, "BIND", "127.0.0.1 ::1", "bind")]
+    [InlineData(RedisMode.MasterReplica, "\"Port\"", "7000", "port")]
+    [InlineData(RedisMode.MasterReplica, " daemonize", "'YES'", "daemonize")]
+    [InlineData(RedisMode.MasterReplica, "dir", "/Data", "dir")]
+    [InlineData(RedisMode.MasterReplica, "slaveof other", "6379", "slaveof")]
+    [InlineData(RedisMode.MasterReplica, "primaryauth", "TopSecret", "primaryauth")]
+    [InlineData(RedisMode.MasterReplica, "user", "topology-agent on >TopSecret", "user topology-agent")]
+    [InlineData(RedisMode.Sentinel, "requirepass", "TopSecret", "requirepass")]
+    [InlineData(RedisMode.Sentinel, "aclfile", "users.acl", "aclfile")]
+    [InlineData(RedisMode.Sentinel, "slave-announce-ip", "10.0.0.1", "slave-announce-ip")]
+    [InlineData(RedisMode.Sentinel, "rename-command", "\"Publish\" TopSecret", "rename-command publish")]
+    [InlineData(RedisMode.Cluster, "cluster-enabled", "no", "cluster-enabled")]
+    [InlineData(RedisMode.Cluster, "cluster-announce-ip", "10.0.0.1", "cluster-announce-ip")]
+    [InlineData(RedisMode.Cluster, "tls-cluster", "no", "tls-cluster")]
+    [InlineData(RedisMode.Cluster, "tls-port", "0", "tls-port")]
+    [InlineData(RedisMode.Raft, "rename-command", "RAFT.INFO \"\"", "rename-command raft.info")]
+    public void A_setting_that_breaks_nodes_is_named_without_its_value(RedisMode mode, string key, string value, string expected)
+    {
+        var topology = Add(mode).WithRedisConfiguration(key, value);
+
+        var error = Assert.Throws<DistributedApplicationException>(() => Complete(topology)).Message;
+
+        Assert.StartsWith($"cache can't be published with the setting '{expected}'. ", error, StringComparison.Ordinal);
+        Assert.DoesNotContain("TopSecret", error, StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData(RedisMode.MasterReplica, "bind", "0.0.0.0")]
+    [InlineData(RedisMode.MasterReplica, "Daemonize", "No")]
+    [InlineData(RedisMode.MasterReplica, "port", "\"6379\"")]
+    [InlineData(RedisMode.MasterReplica, "rename-command", "PUBLISH \"\"")]
+    [InlineData(RedisMode.Sentinel, "rename-command", "ACL \"\"")]
+    [InlineData(RedisMode.Sentinel, "unixsocket", "/tmp/redis.sock")]
+    [InlineData(RedisMode.Cluster, "cluster-enabled", "YES")]
+    [InlineData(RedisMode.Raft, "aclfile", "users.acl")]
+    public void A_harmless_setting_is_published(RedisMode mode, string key, string value) =>
+        Assert.Null(Record.Exception(() => Complete(Add(mode).WithRedisConfiguration(key, value))));
+
+    [Fact]
+    public void RaftNode_needs_the_commands_of_its_agent()
+    {
+        var topology = Add(RedisMode.MasterReplica).WithRaftNode().WithRedisConfiguration("rename-command", "CONFIG \"\"");
+
+        Assert.Throws<DistributedApplicationException>(() => Complete(topology));
+    }
+
+    [Fact]
+    public void The_settings_do_not_matter_if_no_nodes_are_published() => Assert.Null(
+        Record.Exception(() => Complete(Add(RedisMode.Sentinel).WithRedisConfiguration("port", "0").PublishAsConnectionString())));
+
+    private static IResourceBuilder<RedisTopologyResource> Add(RedisMode mode) =>
+        TestTopologies.Add(TestApplication.NewBuilder("--publisher", "compose"), mode);
+
+    private static void Complete(IResourceBuilder<RedisTopologyResource> topology) =>
+        topology.Resource.Publication!.Complete(new(NullLogger.Instance, PublishingTargets.Compose));
+}
