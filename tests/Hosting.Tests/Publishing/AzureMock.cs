@@ -38,6 +38,8 @@ internal sealed partial class AzureMock : IDisposable
 
     public async Task DeployAsync(string name, string bicep, JsonObject parameters)
     {
+        // Leave out the agent, which would make every evaluation slow.
+        bicep = Agent().Replace(bicep, "#agent");
         var createdOnce = CreateOnce().Matches(bicep).Select(match => match.Groups["symbol"].Value).ToArray();
         var text = CreateOnce().Replace(bicep, $"${{declaration}}  kind: '{CreatedOnce}'\n")
             .Replace("@secure()\n", string.Empty, StringComparison.Ordinal);
@@ -85,6 +87,9 @@ internal sealed partial class AzureMock : IDisposable
 
     private static IEnumerable<(string Id, JsonNode Resource)> GetResources(JsonNode snapshot) =>
         snapshot["predictedResources"]!.AsArray().Select(resource => (((string)resource!["id"]!).Split(Prefix)[^1], resource));
+
+    [GeneratedRegex("#agent [A-Za-z0-9+/=]+", RegexOptions.None, RegexTimeoutMilliseconds)]
+    private static partial Regex Agent();
 
     [GeneratedRegex(@"@onlyIfNotExists\(\)\n(?<declaration>resource (?<symbol>\w+) .*\n)", RegexOptions.None, RegexTimeoutMilliseconds)]
     private static partial Regex CreateOnce();

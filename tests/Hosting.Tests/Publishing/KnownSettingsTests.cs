@@ -28,7 +28,7 @@ public sealed class KnownSettingsTests
         await using var server = await RaftNodeProcess.StartAsync();
         var reply = await RaftGroupServers.SendAsync(server, "CONFIG", "GET", "*");
         var names = reply.AsArray().Where((_, index) => index % 2 == 0).Select(name => name.AsString()).ToArray();
-        string[] rejected = ["bind", "dir", "port", "replicaof", "requirepass", "tls-port"];
+        string[] rejected = ["bind", "dir", "port", "replicaof", "requirepass", "slaveof", "tls-port"];
 
         var published = await PublishedManifests.CreateAsync(builder => _ = names.Except(rejected, StringComparer.Ordinal)
             .Aggregate(builder.AddRedisRaft("group"), (group, name) => group.WithRedisConfiguration(name, "1")));
