@@ -66,7 +66,8 @@ public sealed class LauncherTests : IDisposable
     public async Task The_launcher_waits_for_the_runtime_forwards_a_stop_and_exits_with_the_code_of_the_agent()
     {
         var script = (await PublishAsync()).Replace("quiet_checks=50", "quiet_checks=1", StringComparison.Ordinal);
-        var start = new ProcessStartInfo("sh", [await WriteAsync("cache.sh", script)]) { RedirectStandardOutput = true };
+        var path = await WriteAsync("cache.sh", script);
+        var start = new ProcessStartInfo("sh", [path]) { RedirectStandardOutput = true, UseShellExecute = false };
         using var launcher = Process.Start(start)!;
         try
         {

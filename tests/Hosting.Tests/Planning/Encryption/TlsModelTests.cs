@@ -2,7 +2,6 @@ using System.Net;
 using Hosting.Tests.Publishing;
 using RedisTopologies.Hosting.Dashboard.Tools;
 using RedisTopologies.Hosting.Planning.Encryption;
-using RedisTopologies.Hosting.Publishing;
 using TestServers;
 
 namespace Hosting.Tests.Planning.Encryption;
