@@ -20,10 +20,21 @@ deploy_release() {
   deploy
 }
 
+# Redis nodes of version 0.7 can't work with later ones, so the upgrade guide stops all of them first. A Raft group gets a rolling update.
+stop_nodes() {
+  local sets=("statefulset/$topology")
+  [ "$topology" != sentinel ] || sets+=("statefulset/$topology-sentinel")
+  k scale --replicas=0 "${sets[@]}"
+  await 'the old pods to be gone' prints '' k get pods --output name --selector "app.kubernetes.io/name in ($topology, $topology-sentinel)"
+}
+
 run() {
   deploy_release
   start_writer
-  deploy
+  publish
+  [ "$topology" = raft ] || stop_nodes
+  apply
+  await_ready
   await_shape default
   await_healthy
 
