@@ -49,7 +49,9 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the position's epoch is only the time of a file from version 0.6 or earlier.</summary>
     public bool IsUndated { get; init; }
 
-    /// <summary>Gets a value indicating whether the running server has every write that its primary's last heartbeat reported.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the running server has received the writes that its primary reported, without a delay.
+    /// </summary>
     public bool IsCaughtUp { get; init; }
 
     /// <summary>Gets a value indicating whether the server is connected to its primary.</summary>

@@ -21,7 +21,8 @@ internal sealed class Persistence(Node node)
     private static readonly string[] DamageMessages =
     [
         "Bad file format", "Unexpected end of file", "Short read", "Wrong signature", "Wrong RDB checksum", "RDB CRC error",
-        "Invalid AOF manifest", "Error reading the RDB", "Internal error in RDB", "Unknown command '", "Found an empty AOF manifest",
+        "Invalid AOF manifest", "Error reading the RDB", "Internal error in RDB", "Unknown command '", "FATAL AOF MANIFEST FILE ERROR",
+        "Found an empty AOF manifest", "The append log file", "truncated file is not the last",
     ];
 
     private static readonly RedisCommand Info = RedisCommand.Create("INFO", "persistence");

@@ -147,8 +147,7 @@ internal sealed class Candidacy(Shard shard)
             return await WithdrawAsync();
         }
 
-        var hasMajority = replies.Count(reply => Rules.Voters.Contains(reply.Name)) * 2 > Rules.Voters.Count;
-        await Rules.PromoteAsync(hasMajority);
+        await Rules.PromoteAsync(replies, isForced);
         var lastWrite = copy.IsLive && copy.Shard == id ? copy.Position : (Position?)null;
         if (await shard.PollAsync() is not { IsMaster: true } server || !await Rules.RefreshAsync() || shard.Ballots[id].Epoch > epoch)
         {

@@ -6,7 +6,15 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Tracks the position of this node's data, and keeps the record on its volume from claiming more than the files have.</summary>
 internal sealed class Copy(Node node, Persistence persistence, BallotFile ballots)
 {
+    /// <summary>The delay of the replication stream above which a replica counts as lagging.</summary>
+    private static readonly TimeSpan MaxLag = TimeSpan.FromMilliseconds(250);
+
     private CopyRecord? _record;
+    private ServerState? _lastLoaded;
+
+    /// <summary>The oldest write that a heartbeat has reported and that the server doesn't have yet, and the time of that report.</summary>
+    private (Position Write, TimeSpan Since)? _awaited;
+    private bool _wasLagging;
 
     /// <summary>The server's replication ID when it was attached to <see cref="Followed"/>, or null once it has synchronized.</summary>
     private string? _historyBeforeSync;
@@ -32,6 +40,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     /// <summary>Gets a value indicating whether the position comes from the running server, and not from the record.</summary>
     public bool IsLive { get; private set; }
+
+    /// <summary>Gets a value indicating whether the primary has reported a write that the server is expected to receive soon.</summary>
+    public bool IsBehind => _awaited is not null;
 
     /// <summary>Reads the record, and returns the settings that make the server load its files.</summary>
     public async Task<IReadOnlyList<string>> RestoreAsync()
@@ -61,24 +72,52 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     }
 
     /// <summary>Ranks loaded data of unknown origin above no data, and by the offset in its snapshot.</summary>
-    public void RankUnknownData(bool hasKeys, long offset) => Position = Position.Epoch > 0 ? Position : new(0, hasKeys ? offset + 1 : 0);
+    public void RankUnknownData(ServerState server) =>
+        Position = Position.Epoch > 0 ? Position : new(0, server.HasKeys ? server.Offset + 1 : 0);
 
     /// <summary>Records that the files are about to change, and returns whether replication can start.</summary>
     public async Task<bool> PrepareToFollowAsync() => _record is null || await SaveAsync(_record with { Validity = CopyRecord.Unknown });
 
     /// <summary>Records that the server has dropped any earlier link, and has the credentials of only this term.</summary>
-    public void Attach(Term term, ServerState server) => (Followed, _historyBeforeSync) = (term, server.History);
+    public void Attach(Term term, ServerState server) =>
+        (Followed, _historyBeforeSync, _awaited, _wasLagging) = (term, server.History, null, false);
 
-    public void Detach() => Followed = null;
+    public void Detach() => (Followed, _awaited) = (null, null);
 
-    /// <summary>Takes over the newer details of the term that the server already follows.</summary>
-    public void Update(Term term) => Followed = term;
+    /// <summary>Takes over the newer details of the term that the server follows. Returns whether they include a missing write.</summary>
+    public bool Hear(Term term)
+    {
+        if (Followed is not { } known || known.Id != term.Id || term.LastWrite < known.LastWrite || term.Start < known.Start)
+        {
+            return false;
+        }
+
+        Followed = term;
+        _awaited ??= IsSynchronized && term.LastWrite > Position ? (term.LastWrite, node.Now) : null;
+        _wasLagging &= IsBehind;
+        return IsBehind;
+    }
 
     /// <summary>Advances a replica's position.</summary>
     public void Observe(ServerState server)
     {
-        Followed = server.IsMaster ? null : Followed;
-        if (Followed is not { } term || server.IsLoading || (server.History == _historyBeforeSync && !server.IsLinkUp))
+        (Followed, _awaited) = server.IsMaster ? (null, null) : (Followed, _awaited);
+        IsSaved &= Followed is null || !(server.IsLoading || server.IsSynchronizing);
+        if (server.IsLoading)
+        {
+            return;
+        }
+
+        // A replica deletes its keys before it loads a snapshot, and stays empty if that fails.
+        var (previous, hadAof) = (_lastLoaded, _lastLoaded?.HasAof ?? server.HasAof);
+        (_lastLoaded, IsSaved) = (server, IsSaved && (hadAof || !server.HasAof));
+        if (server is { IsMaster: false, IsLinkUp: false, HasKeys: false } && previous is { HasKeys: true, IsMaster: false }
+            && (previous.History, previous.Offset) == (server.History, server.Offset))
+        {
+            (Position, Source, Integrity, IsLive, _historyBeforeSync) = (default, null, Integrity.Partial, false, server.History);
+        }
+
+        if (Followed is not { } term || (server.History == _historyBeforeSync && !server.IsLinkUp))
         {
             return;
         }
@@ -92,7 +131,11 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
             _historyBeforeSync = null;
         }
 
-        IsSaved |= !server.IsRewriting;
+        IsSaved |= !server.IsRewriting && !server.IsSynchronizing;
+        if (_awaited is var (write, since) && (Position >= write || !server.IsLinkUp))
+        {
+            (_awaited, _wasLagging) = (null, node.Now - since > MaxLag);
+        }
     }
 
     /// <summary>Sets the position of a primary.</summary>
@@ -103,19 +146,21 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     }
 
     /// <summary>Returns whether the record is from an earlier epoch than the data, or below a floor that the data has reached.</summary>
-    public bool NeedsSaving(Position floor) => IsLive
-        && (_record?.Position.Epoch != Position.Epoch || Shard != ballots.Shard || ballots.LeftEarly
+    public bool NeedsSaving(Position floor, ServerState server) => IsLive
+        && (IsAofOff(server) || _record?.Position.Epoch != Position.Epoch || Shard != ballots.Shard || ballots.LeftEarly
             || _record.Validity != GetRunningValidity() || (_record.Position < floor && Position >= floor));
 
     /// <summary>Saves the position if the files have the data, and returns false if saving fails.</summary>
     /// <remarks>
     /// Nothing is saved while the AOF is being rewritten after a full synchronization. Only a replica can start another one unnoticed.
     /// </remarks>
-    public async Task<bool> SaveAsync(ServerState server) =>
-        !IsLive || !IsSaved || (server.IsRewriting && Source != node.Name) || server.IsLoading || await SaveAsync(GetRunningValidity());
+    public async Task<bool> SaveAsync(ServerState server) => !IsLive || server.IsLoading
+        || (IsAofOff(server) ? await ForgetAsync()
+            : !IsSaved || (server.IsRewriting && Source != node.Name) || await SaveAsync(GetRunningValidity()));
 
     /// <summary>Records that the server has shut down without an error, so that its files have everything that it had.</summary>
-    public async Task<bool> SaveCleanExitAsync() => !IsLive || await SaveAsync(CopyRecord.Stopped, isRejoining: false);
+    public async Task<bool> SaveCleanExitAsync(ServerState server) =>
+        !IsLive || await (IsAofOff(server) ? ForgetAsync() : SaveAsync(CopyRecord.Stopped, isRejoining: false));
 
     /// <summary>Records the new format after the files have been converted.</summary>
     public async Task<bool> SaveFormatAsync() =>
@@ -131,10 +176,13 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         Integrity = Integrity,
         SourceEpoch = IsLive || Position.Epoch == 0 ? Position.Epoch : _record!.Epoch,
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
-        IsCaughtUp = IsSynchronized && Position >= Followed!.LastWrite,
+        IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
         IsSaved = IsSaved,
         LeftEarly = ballots.LeftEarly && !IsLive,
     };
+
+    /// <summary>Returns whether someone has turned the AOF off while the server runs, so that its files fall behind.</summary>
+    private bool IsAofOff(ServerState server) => persistence.Current == StorageFormat.Aof && !server.HasAof;
 
     private string GetRunningValidity() =>
         Source != node.Name || persistence.Current != StorageFormat.Aof || Followed is not null ? CopyRecord.Unknown

@@ -116,13 +116,20 @@ internal sealed class Election
     /// <summary>Returns the reason why the last primary can't be replaced yet, or null if it can.</summary>
     private Decision? WaitForPrimary(NodeStatus chosen)
     {
+        // A replica keeps receiving what a crashed primary had sent until its link closes.
+        if (chosen.Copy!.IsLinked && !IsOverdue && !IsMajority(vote => vote.Primary == PrimaryView.Silent)
+            && !_copies.Exists(one => one.Copy!.Successor == chosen.Name))
+        {
+            return new Decision.Wait($"waiting for {chosen.Name} to receive the last writes of its primary");
+        }
+
         if (Ballot.Primary is not { } name || Find(name) is { Copy.State: not CopyState.Unfit })
         {
             return null;
         }
 
         // After a crash, a replica that lags waits for the detection time, because the primary may return with the writes that it lacks.
-        var canHurry = chosen.Copy!.IsCaughtUp;
+        var canHurry = chosen.Copy.IsCaughtUp;
         var isLost = Find(name) is not null ? canHurry || IsOverdue
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);
@@ -150,7 +157,7 @@ internal sealed class Election
 
         // A slow disk delays AOF writes, so a running replica can have writes that a crashed primary's files lack.
         var hasFresherReplica = origin?.Copy!.Integrity == Integrity.Probable
-            && others is [{ Copy: { IsCaughtUp: true } first }, ..] && first.Position.Epoch >= origin.Copy.Position.Epoch;
+            && others is [{ Copy.IsCaughtUp: true } first, ..] && HasReachedFloor(first) && first.Copy.Position >= origin.Copy.Position;
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
 

@@ -6,7 +6,7 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Sends a primary's heartbeats, and keeps each node's latest reply. A slow node doesn't delay the others.</summary>
 internal sealed class Followers(Shard shard)
 {
-    /// <summary>The time for which a replica can lack a write before that keeps it from being promoted.</summary>
+    /// <summary>The time for which a replica can be disconnected before the writes that it misses keep it from being promoted.</summary>
     /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
     private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
 
@@ -92,10 +92,6 @@ internal sealed class Followers(Shard shard)
             if (IsLinked(follower))
             {
                 (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
-                if (follower.IsLagging)
-                {
-                    yield return new(name, term.LastWrite);
-                }
             }
             else if (term.LastWrite > follower.Received && term.LastWrite > term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
@@ -129,10 +125,8 @@ internal sealed class Followers(Shard shard)
         }
 
         var isNews = !vote.IsAccepted || !(sentAt - follower.ConfirmedAt < shard.Voter.Lease)
-            || vote.Selected is not null || vote.IsAnnounced != follower.Status?.Vote!.IsAnnounced;
+            || vote.Selected != follower.Status?.Vote!.Selected || vote.IsAnnounced != follower.Status?.Vote!.IsAnnounced;
         (follower.Status, follower.RepliedAt) = (status, _node.Now);
-        follower.Awaited = status.Copy?.Position < follower.Awaited.Write ? follower.Awaited : (request.Term!.LastWrite, sentAt);
-        follower.IsLagging = sentAt - follower.Awaited.Since >= MissedWritesGrace;
         if (vote.IsAccepted)
         {
             (follower.ConfirmedAt, follower.Saved) = (sentAt, vote.IsUnsaved ? null : request.Ballot);
@@ -168,10 +162,5 @@ internal sealed class Followers(Shard shard)
         public Position Received { get; set; }
 
         public TimeSpan? NextFloor { get; set; }
-
-        /// <summary>Gets or sets the oldest write that a heartbeat has reported, and that a replica isn't known to have.</summary>
-        public (Position Write, TimeSpan Since) Awaited { get; set; }
-
-        public bool IsLagging { get; set; }
     }
 }

@@ -152,7 +152,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
         var floors = Followers.FindFloors(Term).ToList();
-        var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(default)) || await shard.Copy.SaveAsync(server);
+        var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(default, server)) || await shard.Copy.SaveAsync(server);
         shard.Ballots[Term.Shard] = shard.Ballots[Term.Shard].Raise(floors);
         shard.Ballots.Absent = Rules.FailsOver ? [] : Followers.FindAbsent();
         await shard.Ballots.SaveAsync();
@@ -163,7 +163,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
         var awaitsSentinel = Term.AwaitsSentinel && _node.Now < shard.SentinelDeadline
             && !Followers.Statuses.Any(one => one.Vote!.IsAnnounced);
-        Term = Term with { Replicas = Followers.Replicas, AwaitsSentinel = awaitsSentinel };
+        Term = Term with { Address = _node.Host.Address, Replicas = Followers.Replicas, AwaitsSentinel = awaitsSentinel };
         Followers.Send(Term);
         shard.Problem = await OpenAsync(server, isRecorded);
     }

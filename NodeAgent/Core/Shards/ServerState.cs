@@ -7,8 +7,12 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Holds what a Redis server reports about its replication and its files.</summary>
 internal sealed class ServerState
 {
-    private ServerState(RespValue ping, IReadOnlyDictionary<string, string> replication, IReadOnlyDictionary<string, string> files)
+    private ServerState(
+        RespValue ping, IReadOnlyDictionary<string, string> replication, IReadOnlyDictionary<string, string> files, string keyspace)
     {
+        HasKeys = keyspace.Contains("keys=", StringComparison.Ordinal);
+        HasAof = files.GetNumber("aof_enabled") != 0;
+        IsSynchronizing = replication.GetNumber("master_sync_in_progress") != 0;
         IsLoading = files.GetNumber("loading") != 0;
         IsMaster = replication.GetValueOrDefault("role") == "master";
         IsLinkUp = replication.GetValueOrDefault("master_link_status") == "up";
@@ -25,7 +29,19 @@ internal sealed class ServerState
 
     /// <summary>Gets the commands whose replies <see cref="Parse"/> reads.</summary>
     public static RedisCommand[] Commands { get; } =
-        [RedisCommand.Create("PING"), RedisCommand.Create("INFO", "replication"), RedisCommand.Create("INFO", "persistence")];
+    [
+        RedisCommand.Create("PING"),
+        RedisCommand.Create("INFO", "replication"),
+        RedisCommand.Create("INFO", "persistence"),
+        RedisCommand.Create("INFO", "keyspace"),
+    ];
+
+    public bool HasKeys { get; }
+
+    public bool HasAof { get; }
+
+    /// <summary>Gets a value indicating whether a replica is receiving a snapshot, which will replace its data.</summary>
+    public bool IsSynchronizing { get; }
 
     public bool IsLoading { get; }
 
@@ -61,7 +77,7 @@ internal sealed class ServerState
 
     /// <summary>Parses the end of a pipeline's replies. Returns null if they are missing, or if the server is busy with a script.</summary>
     public static ServerState? Parse(IReadOnlyList<RespValue>? replies) =>
-        replies is [.., var ping, { IsError: false } replication, { IsError: false } files]
-            ? new(ping, InfoReply.Parse(replication.AsString()), InfoReply.Parse(files.AsString()))
+        replies is [.., var ping, { IsError: false } replication, { IsError: false } files, { IsError: false } keyspace]
+            ? new(ping, InfoReply.Parse(replication.AsString()), InfoReply.Parse(files.AsString()), keyspace.AsString())
             : null;
 }

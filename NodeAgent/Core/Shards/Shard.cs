@@ -96,7 +96,7 @@ internal sealed class Shard
         string?[] named = [lastPrimary, Ballots[request.Shard!].Primary, Copy.Source];
         var replies = await Node.Peers.AskAsync(
             Rules.Members.Concat(Rules.Voters).Concat(named.OfType<string>()), request, request.Ballot is null ? null : SaveTimeout);
-        replies.Add(_describeNode() with { Copy = Describe(), Vote = Rules.Adjust(await own) });
+        replies.Add(_describeNode() with { Copy = Describe(), Vote = Rules.Adjust(await own, Node.Name) });
         return Rules.Filter(request.Shard!, replies);
     }
 

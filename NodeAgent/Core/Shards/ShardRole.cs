@@ -1,6 +1,5 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
-using RedisLib;
 
 namespace NodeAgent.Core.Shards;
 
@@ -65,7 +64,7 @@ internal class ShardRole : Role
         (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
         if (exit.Code == 0 && server is { HasDiskError: false, IsLoading: false })
         {
-            await Shard.Copy.SaveCleanExitAsync();
+            await Shard.Copy.SaveCleanExitAsync(server);
         }
 
         // The replicas take over at once, instead of waiting for the detection time.
@@ -87,8 +86,8 @@ internal class ShardRole : Role
 
         _node.Peers.SetReachable(request.Sender, isReachable: true);
         var isOwnShard = request.Shard == Shard.Copy.Shard || Shard.Rules.Members.Contains(request.Sender);
-        var needsPosition = request.Kind is RequestKind.Status or RequestKind.Claim
-            || (request.Kind == RequestKind.Heartbeat && Shard.Copy.IsSynchronized && request.Term?.LastWrite > Shard.Copy.Position);
+        var isBehind = request is { Kind: RequestKind.Heartbeat, Term: { } term } && Shard.Copy.Hear(term);
+        var needsPosition = isBehind || request.Kind is RequestKind.Status or RequestKind.Claim;
         if (needsPosition && Shard.Server is not null && _node.IsServerRunning)
         {
             await (isOwnShard ? Shard.PollAsync() : (Task)Shard.Rules.RefreshAsync());
@@ -107,8 +106,8 @@ internal class ShardRole : Role
         _mustYield |= isOwnShard && request.IsForced;
         var copy = Shard.Describe();
         var canYield = !isOwnShard || copy.State is not (CopyState.Primary or CopyState.Candidate or CopyState.Unresponsive);
-        var vote = Shard.Rules.Adjust(await Shard.Voter.HandleAsync(request, canYield));
-        if (Shard.IsPromotedByHand)
+        var vote = Shard.Rules.Adjust(await Shard.Voter.HandleAsync(request, canYield), request.Sender);
+        if (Shard.IsPromotedByHand || (isBehind && Shard.Copy.IsBehind))
         {
             _node.Changed.Raise();
         }
@@ -173,10 +172,9 @@ internal class ShardRole : Role
             if (await Shard.PollAsync() is { IsLoading: false } server)
             {
                 _node.HasLoaded = true;
-                if (await Shard.Persistence.ConvertAsync() && await Shard.Copy.SaveFormatAsync()
-                    && await _node.QueryAsync(RedisCommand.Create("INFO", "keyspace")) is { } keyspace)
+                if (await Shard.Persistence.ConvertAsync() && await Shard.Copy.SaveFormatAsync())
                 {
-                    Shard.Copy.RankUnknownData(keyspace.AsString().Contains("keys=", StringComparison.Ordinal), server.Offset);
+                    Shard.Copy.RankUnknownData(server);
                     return;
                 }
             }

@@ -67,7 +67,7 @@ internal abstract class ShardRules(Node node)
     public virtual List<NodeStatus> Filter(string shard, List<NodeStatus> replies) => replies;
 
     /// <summary>Corrects this node's vote about a shard with what its server has observed.</summary>
-    public virtual Vote Adjust(Vote vote) => vote;
+    public virtual Vote Adjust(Vote vote, string sender) => vote;
 
     public virtual bool CanFollow(Term term) => true;
 
@@ -84,8 +84,10 @@ internal abstract class ShardRules(Node node)
     public virtual string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) => null;
 
     /// <summary>Makes the server a master. The caller checks the result.</summary>
-    /// <param name="hasMajority">Whether a majority of the voters has replied. Only a forced promotion continues without one.</param>
-    public virtual Task PromoteAsync(bool hasMajority) => node.RunAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
+    /// <param name="replies">The replies to the claim.</param>
+    /// <param name="isForced">Whether an operator has ordered the promotion.</param>
+    public virtual Task PromoteAsync(IReadOnlyList<NodeStatus> replies, bool isForced) =>
+        node.RunAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
 
     /// <summary>Runs when a former primary has found its successor.</summary>
     public virtual Task AfterDemotionAsync() => Task.CompletedTask;

@@ -45,7 +45,9 @@ internal sealed class Standby(Shard shard)
                 return promotion;
             }
 
-            var isBusy = _waitingSince is null ? shard.Problem is not null && _node.Now - _attachedAt < LongWait : Waited < LongWait;
+            var isBusy = _waitingSince is null
+                ? shard.Copy.IsBehind || (shard.Problem is not null && _node.Now - _attachedAt < LongWait)
+                : Waited < LongWait;
             await _node.Changed.WaitAsync(changed, isBusy ? BusyInterval : shard.Voter.HeartbeatInterval);
         }
 
@@ -109,11 +111,7 @@ internal sealed class Standby(Shard shard)
     private async Task FollowAsync(Term term, ServerState server)
     {
         var copy = shard.Copy;
-        if (copy.Followed?.Id == term.Id)
-        {
-            copy.Update(term);
-        }
-
+        copy.Hear(term);
         if (copy.Followed?.Id != term.Id || _attachedKey != term.Key || !shard.Rules.IsAttached(term, server))
         {
             if (!await AttachAsync(term))
@@ -135,7 +133,7 @@ internal sealed class Standby(Shard shard)
         }
 
         var floor = shard.Ballots[term.Shard].GetFloor(_node.Name);
-        var isRecorded = !copy.IsSynchronized || !copy.NeedsSaving(floor) || await copy.SaveAsync(server);
+        var isRecorded = !copy.IsSynchronized || !copy.NeedsSaving(floor, server) || await copy.SaveAsync(server);
         shard.Problem = !copy.IsSynchronized || !server.IsLinkUp ? $"the replica hasn't synchronized with {term.Primary}"
             : server.HasDiskError || !isRecorded ? "the replica can't write to its volume. Check that it has free space."
             : !copy.IsSaved ? "the replica hasn't saved its primary's data yet"

@@ -57,11 +57,6 @@ internal sealed class Voter(Node node, BallotFile ballots)
         }
         else if (request.Kind == RequestKind.Notice && contact?.Primary == request.Sender)
         {
-            // A primary sends a notice only when its term ends, so its last heartbeat no longer counts.
-            _contacts[shard] = contact with { IsClosed = true };
-        }
-        else if (request.Kind == RequestKind.Notice && contact?.Primary == request.Sender)
-        {
             _contacts[shard] = contact with { HasEnded = true };
         }
 

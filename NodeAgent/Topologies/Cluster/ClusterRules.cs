@@ -21,8 +21,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>The time after which the server has abandoned a manual failover, with a margin.</summary>
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(5.2);
 
-    /// <summary>The time for a replica without a majority to start the election that raises the cluster's epoch.</summary>
-    private static readonly TimeSpan ElectionStartTime = TimeSpan.FromMilliseconds(500);
+    /// <summary>The time for the masters' election, after which a replica may take over without it.</summary>
+    private static readonly TimeSpan ElectionTime = TimeSpan.FromMilliseconds(500);
 
     private readonly Node _node = node;
     private IReadOnlyList<string> _members = [];
@@ -115,7 +115,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             : reply with { Copy = GetEmptyCopy(reply.Name, copy) });
     }
 
-    public override Vote Adjust(Vote vote)
+    public override Vote Adjust(Vote vote, string sender)
     {
         // Only a shard's own nodes get regular heartbeats, so the cluster's failure detection replaces their timeout.
         var entries = View.Where(one => GetName(one) == vote.Ballot.Primary).ToList();
@@ -123,7 +123,12 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         // The server stops checking a node once it has found another one at that node's address.
         var hasFailed = View.Count > 1 && entries.TrueForAll(one => one.Flags.Contains("fail") || one.Flags.Contains("fail?")
             || (one.Flags.Contains("noaddr") && vote.Primary == PrimaryView.Silent));
-        return vote with { Primary = hasFailed ? PrimaryView.Silent : vote.IsClosed ? PrimaryView.Exited : PrimaryView.Present };
+        var masterId = View.FirstOrDefault(one => GetName(one) == sender && one.MasterId is not null)?.MasterId;
+        return vote with
+        {
+            Primary = hasFailed ? PrimaryView.Silent : vote.IsClosed ? PrimaryView.Exited : PrimaryView.Present,
+            Master = DescribeMaster(masterId),
+        };
     }
 
     public override bool CanFollow(Term term) => Myself?.MasterId is { } master && term.ServerId == master;
@@ -144,7 +149,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             ? "waiting for a majority of the primaries to respond"
         : null;
 
-    public override async Task PromoteAsync(bool hasMajority)
+    public override async Task PromoteAsync(IReadOnlyList<NodeStatus> replies, bool isForced)
     {
         if (_surveyedOwner is not { } owner || owner == Myself!.Id)
         {
@@ -154,16 +159,18 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         // TAKEOVER keeps an epoch that is already the highest, and the old master could then reclaim its slots. An election raises it.
         var deadline = _node.Now + ElectionTimeout;
         await StartFailoverAsync(owner, "FORCE");
-        if (!hasMajority)
+        await AwaitPromotionAsync(owner, _node.Now + ElectionTime);
+
+        // Redis allows one election in four node timeouts, and two shards can split its votes. The agents' votes count instead if they
+        // prove what the masters would check: that this replica claims no slot that has moved.
+        var votes = replies.Where(reply => _voters.Contains(reply.Name)).Select(reply => reply.Vote).OfType<Vote>().ToList();
+        var isConfirmed = votes.Count(vote => vote.IsAccepted && vote.Master == DescribeMaster(owner)) * 2 > _voters.Count;
+        if (Myself.MasterId == owner && (isConfirmed || (isForced && votes.Count * 2 <= _voters.Count)))
         {
-            await _node.DelayAsync(ElectionStartTime);
             await StartFailoverAsync(owner, "TAKEOVER");
         }
 
-        while (_node.IsServerRunning && _node.Now < deadline && !(await RefreshAsync() && Myself.MasterId != owner))
-        {
-            await _node.DelayAsync(Shard.UrgentInterval);
-        }
+        await AwaitPromotionAsync(owner, deadline);
     }
 
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
@@ -194,6 +201,17 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             Priority = copy.Priority,
             Term = _members.Contains(name) && copy.Term is { } term && CanFollow(term) ? term : null,
         };
+
+    private string? DescribeMaster(string? id) =>
+        View.FirstOrDefault(one => one.Id == id) is { } master ? $"{id} {master.ConfigEpoch} {string.Join(' ', master.Slots)}" : null;
+
+    private async Task AwaitPromotionAsync(string owner, TimeSpan deadline)
+    {
+        while (_node.IsServerRunning && _node.Now < deadline && !(await RefreshAsync() && Myself!.MasterId != owner))
+        {
+            await _node.DelayAsync(Shard.UrgentInterval);
+        }
+    }
 
     private async Task StartFailoverAsync(string owner, string mode)
     {

@@ -98,6 +98,9 @@ internal sealed class SentinelMonitor(Node node)
 
     private RedisCommand Command(string name) => RedisCommand.Create("SENTINEL", name, _service);
 
+    private RedisCommand Monitor(RedisEndpoint primary) =>
+        RedisCommand.Create("SENTINEL", "MONITOR", _service, primary.Host, primary.Port, Quorum);
+
     private RedisCommand Configure() => RedisCommand.Create(
         "SENTINEL", "SET", _service,
         "auth-user", Credentials.SentinelUser,
@@ -108,8 +111,7 @@ internal sealed class SentinelMonitor(Node node)
 
     private async Task MonitorAsync(Term term)
     {
-        var primary = Announce(term.Address);
-        if (await node.RunAsync(RedisCommand.Create("SENTINEL", "MONITOR", _service, primary.Host, primary.Port, Quorum), Configure()))
+        if (await node.RunAsync(Monitor(Announce(term.Address)), Configure()))
         {
             node.Host.Log($"monitoring {term.Primary}");
             _resetAt = node.Now;
@@ -144,13 +146,21 @@ internal sealed class SentinelMonitor(Node node)
         var hasStaleReplica = expected != _resetFor
             && replicas.Exists(known => known.HasFlag("s_down") && !term.Replicas.Any(one => Announce(one) == known.Endpoint));
         var hasRemovedPeer = KnownSentinels >= node.Sentinels.Count && _peers.Exists(peer => peer.HasFlag("disconnected"));
-        var isOutdated = _requestedAt is null ? !isComplete || hasStaleReplica || hasRemovedPeer : node.Now - _requestedAt > RequestTimeout;
+
+        // If a lookup fails, a sentinel stays connected to the name's last address, which another server may have taken.
+        var isMistaken = master.GetNumber("s-down-time") > node.Settings.DetectionTime.TotalMilliseconds;
+        var isOutdated = _requestedAt is null
+            ? !isComplete || hasStaleReplica || hasRemovedPeer || isMistaken
+            : node.Now - _requestedAt > RequestTimeout;
         if (isOutdated && !(node.Now - _resetAt < ResetInterval))
         {
             (_resetAt, _resetFor) = (node.Now, hasStaleReplica ? expected : _resetFor);
             _peers = _peers.FindAll(peer => !hasRemovedPeer || !peer.HasFlag("disconnected"));
             var epoch = master.GetNumber("config-epoch");
-            await node.RunAsync([Command("RESET"), .. _peers.Select(peer => CreateHello(peer, master.Endpoint, epoch))]);
+
+            // After SENTINEL RESET, the sentinel would take up to 10 seconds to ask the master for its replicas.
+            var hellos = _peers.Select(peer => CreateHello(peer, master.Endpoint, epoch));
+            await node.RunAsync([Command("REMOVE"), Monitor(master.Endpoint), Configure(), .. hellos]);
         }
     }
 
