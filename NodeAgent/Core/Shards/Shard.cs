@@ -121,7 +121,7 @@ internal sealed class Shard
         {
             ServerId = Rules.ServerId,
             IsCaughtUp = copy.IsCaughtUp && state != CopyState.Unfit,
-            IsLinked = Copy.IsSynchronized && Server is { IsLinkUp: true },
+            IsLinked = Node.IsServerRunning && Copy.IsSynchronized && Server is { IsLinkUp: true },
             IsSurplus = !Node.IsMember,
             Priority = Server?.Priority ?? 1,
             Successor = Successor,
