@@ -19,7 +19,7 @@ public sealed class LayeringTests
         ["ApiService"] = ["HealthChecks", "RedisLib", "ServiceDefaults"],
         // Hosting references RaftNode only to bundle the executable, and doesn't use its types.
         ["StartupHook"] = [],
-        ["Hosting"] = ["RedisLib", "RaftNode", "StartupHook"],
+        ["Hosting"] = ["RedisLib", "RaftNode", "StartupHook", "NodeAgent"],
         ["Testing"] = ["Hosting", "RaftNode.Engine"],
         ["Storefront"] = ["Resilience", "ServiceDefaults"],
         ["AppHost"] = ["Hosting", "ApiService", "Storefront", "RaftNode"],

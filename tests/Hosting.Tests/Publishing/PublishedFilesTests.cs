@@ -9,17 +9,17 @@ namespace Hosting.Tests.Publishing;
 /// committing.
 /// </summary>
 /// <remarks>
-/// A baseline contains only generated text. The line <c># &lt;source NAME&gt;</c> stands for an exact copy of the source file NAME. The agent
-/// and the hashes of scripts are left out, so that editing them doesn't change the baselines.
+/// A baseline contains only generated text. The line <c># &lt;source NAME&gt;</c> stands for an exact copy of the source file NAME.
+/// The agent and the hashes of scripts are left out, so that editing them doesn't change the baselines.
 /// </remarks>
 public sealed partial class PublishedFilesTests
 {
     private const string RecordVariable = "PUBLISHING_RECORD";
-    private const string ScriptExtension = ".sh";
+    private const string RuntimeScript = "_runtime.sh";
 
     /// <summary>The contents of the files that the hosting package copies to its output, by file name.</summary>
     private static readonly Dictionary<string, string> Sources = typeof(EmbeddedFile).Assembly.GetManifestResourceNames()
-        .Where(name => Path.GetExtension(name) is ScriptExtension or ".bicep" or ".yaml" or ".json")
+        .Where(name => Path.GetExtension(name) is ".sh" or ".bicep" or ".yaml" or ".json")
         .ToDictionary(name => name, EmbeddedFile.Read, StringComparer.Ordinal);
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed partial class PublishedFilesTests
         // Include the shared scripts that the recorded files reference.
         var own = Directory.GetFiles(GetDirectory(baseline, ""));
         var text = string.Concat(own.Where(file => Path.GetExtension(file) is ".yaml" or ".json").Select(File.ReadAllText));
-        var shared = Directory.EnumerateFiles(GetDirectory(baseline, ScriptExtension))
+        var shared = Directory.EnumerateFiles(GetDirectory(baseline, RuntimeScript))
             .Where(file => text.Contains(Path.GetFileName(file), StringComparison.Ordinal));
         Assert.Equal(
             own.Concat(shared).Order(StringComparer.Ordinal),
@@ -114,7 +114,7 @@ public sealed partial class PublishedFilesTests
     private static string GetDirectory(string baseline, string file) => Path.Combine(
         GetSourceDirectory(),
         "Recorded",
-        Path.GetFileName(file) is "_runtime.sh" or ScriptExtension
+        Path.GetFileName(file) is RuntimeScript
             or "managed-redis.bicep" or "managed-redis-size.bicep" or "redis-environment.bicep" or "redis-secrets-backup.bicep"
             ? "scripts"
             : baseline);
