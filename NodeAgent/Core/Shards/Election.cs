@@ -93,7 +93,7 @@ internal sealed class Election
         }
 
         var (missing, best) = (Missing, Choose(_copies));
-        var chosen = Choose(_copies.FindAll(one => one.Copy!.State != CopyState.Unfit && (one.Copy.Priority > 0 || IsOrigin(one))));
+        var chosen = Choose(_copies.FindAll(CanLead));
         if (chosen is null)
         {
             return new Decision.WaitForData(missing.Count > 0 ? missing : [best!.Name], Best: null);
@@ -160,6 +160,10 @@ internal sealed class Election
             && others is [{ Copy.IsCaughtUp: true } first, ..] && HasReachedFloor(first) && first.Copy.Position >= origin.Copy.Position;
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
+
+    /// <summary>Returns whether a node can be promoted. The members wouldn't wait for a new primary from outside the shard.</summary>
+    private bool CanLead(NodeStatus node) => node.Copy!.State != CopyState.Unfit && (node.Copy.Priority > 0 || IsOrigin(node))
+        && (_members.Contains(node.Name) || node.Name == Ballot.Primary);
 
     /// <summary>Returns whether a node was the primary that wrote the newest data, and still has that data.</summary>
     private bool IsOrigin(NodeStatus node) =>

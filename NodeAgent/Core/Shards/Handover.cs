@@ -40,7 +40,8 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
         while (CanContinue && !primary.IsOver)
         {
             var replicas = await AskReplicasAsync();
-            var candidates = replicas.FindAll(one => CanSucceed(one) && one.Copy is { IsLinked: true, IsSaved: true });
+            var candidates = replicas.FindAll(one => CanSucceed(one) && one.Copy is { IsLinked: true, IsSaved: true } copy
+                && copy.Source == _node.Name);
             if (candidates.Count > 0)
             {
                 var named = candidates.Find(one => requested == one.Name || requested == one.Address.Host || requested == one.Address.Name);

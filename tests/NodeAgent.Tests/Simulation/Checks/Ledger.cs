@@ -45,7 +45,7 @@ internal sealed class Ledger(World world)
     {
         var shard = this[write.Shard];
         shard.Acknowledged.Add(write);
-        CheckForFailure(server, shard);
+        CheckForFailure(server.Node);
         var hasFailed = _failures.TryGetValue(server, out var failure) && Now - failure.Until <= Window;
         write.IsExposed = write.IsLate = hasFailed;
         if (server == shard.Primary)
@@ -111,7 +111,7 @@ internal sealed class Ledger(World world)
     {
         foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null))
         {
-            FindMissing(shard, world.Nodes).ForEach(write => write.Excuse = "its last copy was destroyed");
+            FindMissing(shard, world.Nodes.Where(node => node.IsRunning || world.IsMember(node))).ForEach(write => write.Excuse = "its last copy was destroyed");
         }
     });
 
@@ -122,6 +122,11 @@ internal sealed class Ledger(World world)
     /// <summary>Updates which writes are secure, which are those that a primary has had time to record floors for.</summary>
     public void Observe()
     {
+        foreach (var node in world.Nodes)
+        {
+            CheckForFailure(node);
+        }
+
         foreach (var shard in _shards.Values)
         {
             if (shard.Primary is not { Process.IsAlive: true, Replication.IsMaster: true } primary)
@@ -130,7 +135,6 @@ internal sealed class Ledger(World world)
                 continue;
             }
 
-            CheckForFailure(primary, shard);
             HasPrimaryFailed |= primary.Node.Faults > 0;
             if (world.IsTroubled && (primary.Node.Faults > 0 || !HasQuorum(primary.Node, voter => voter is { IsRunning: true, Faults: 0 })))
             {
@@ -163,15 +167,14 @@ internal sealed class Ledger(World world)
     private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
 
     /// <summary>Records a failure if a primary hangs, or is partitioned from a quorum.</summary>
-    private void CheckForFailure(RedisServer primary, ShardHistory shard)
+    private void CheckForFailure(SimulatedNode node)
     {
-        var node = primary.Node;
-        if (world.IsTroubled && (node.IsHung || node.PacketLoss > 0
-            || !HasQuorum(node, voter => voter.PacketLoss == 0 && !voter.IsHung)))
+        if (world.Faults.IsAnyActive && node.Redis is { Replication.IsMaster: true } primary
+            && (node.IsHung || node.PacketLoss > 0 || !HasQuorum(node, voter => voter.PacketLoss == 0 && !voter.IsHung)))
         {
             var isOngoing = _failures.TryGetValue(primary, out var failure) && Now - failure.Until <= Window;
             _failures[primary] = (isOngoing ? failure.Since : Now, Now);
-            if (primary == shard.Primary)
+            foreach (var shard in _shards.Values.Where(shard => shard.Primary == primary))
             {
                 shard.LastTrouble = Now;
                 Expose(shard);
