@@ -142,18 +142,16 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
         }
     }
 
-    /// <summary>Runs an operator's command. The task never completes if the container exits first.</summary>
-    public Task<CommandResult?> RunCommand(string command)
+    /// <summary>Runs an operator's command. There is no result if the container exits first.</summary>
+    public void RunCommand(string command, Action<CommandResult?>? returned = null)
     {
         Log($"receives the command '{command}'");
-        var result = new TaskCompletionSource<CommandResult?>();
         var host = Host;
         host?.Process.After(0, () => host.Handle(new(RequestKind.Command, name) { Command = [command] }, status =>
         {
             Log($"'{command}' returns {status.Result}");
-            result.SetResult(status.Result);
+            returned?.Invoke(status.Result);
         }));
-        return result.Task;
     }
 
     public void End(int restartAfter)

@@ -1,7 +1,6 @@
 using NodeAgent.Core.Settings;
 using NodeAgent.Tests.Simulation.Checks;
 using NodeAgent.Tests.Simulation.Platform;
-using NodeAgent.Tests.Simulation.Runtime;
 using NodeAgent.Tests.Simulation.Servers;
 
 namespace NodeAgent.Tests.Simulation.Runs;
@@ -14,14 +13,6 @@ internal static class Operations
 
     /// <summary>The time after which the primaries have told the voters about a change of role or address.</summary>
     private const int SettlingTime = Ledger.Window + 1000;
-
-    /// <summary>Creates a topology, and waits until it's healthy and has data.</summary>
-    public static World Deploy(Scheduler scheduler, WorldOptions options)
-    {
-        var world = new World(scheduler, options);
-        world.Settle();
-        return world;
-    }
 
     public static void Settle(this World world)
     {

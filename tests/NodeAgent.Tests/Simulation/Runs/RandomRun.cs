@@ -164,7 +164,7 @@ internal sealed class RandomRun
                 node.RequestFailover();
                 break;
             case 6 or 7:
-                _ = node.RunCommand("leave");
+                node.RunCommand("leave");
                 break;
             case 8 or 9 when !NeedsFailover:
                 var shape = ChooseShape(_world.Options.Topology);

@@ -1,6 +1,6 @@
 using System.Text;
-using NodeAgent.Tests.Simulation.Platform;
 using NodeAgent.Tests.Simulation.Runtime;
+using Xunit.Sdk;
 
 namespace NodeAgent.Tests.Simulation.Runs;
 
@@ -18,7 +18,7 @@ internal static class Simulator
             run(new(seed, trace));
             return null;
         }
-        catch (SimulationException exception)
+        catch (Exception exception) when (exception is SimulationException or XunitException)
         {
             return exception.Message;
         }
@@ -33,20 +33,6 @@ internal static class Simulator
             var trace = new StringBuilder();
             TryRun(seed, run, trace);
             throw new SimulationException($"Seed {seed}: {failure}\n\n{string.Join('\n', trace.ToString().Split('\n').TakeLast(ShownLines))}");
-        }
-    }
-
-    /// <summary>Runs a script on a healthy topology that has data, and then checks that all of its data is still there.</summary>
-    public static void Run(WorldOptions options, int seeds, Action<World> script)
-    {
-        for (var seed = 0; seed < seeds; seed++)
-        {
-            Run(seed, scheduler =>
-            {
-                var world = Operations.Deploy(scheduler, options);
-                script(world);
-                world.Recover();
-            });
         }
     }
 }

@@ -1,0 +1,133 @@
+using NodeAgent.Tests.Simulation.Checks;
+using NodeAgent.Tests.Simulation.Platform;
+using NodeAgent.Tests.Simulation.Runs;
+using static NodeAgent.Tests.Simulation.Scripts.Script;
+
+namespace NodeAgent.Tests.Simulation.Scripts;
+
+/// <summary>Gives nodes files that are missing, outdated, damaged or in another format.</summary>
+public sealed class DiskScripts
+{
+    [Fact]
+    public void A_primary_that_returns_with_an_empty_disk_copies_its_replica() => Run([.. AllRedis, Raft], world =>
+    {
+        var primary = world.GetPrimary();
+        world.Quiesce();
+        primary.Kill(restartAfter: 0);
+        primary.LoseDisk();
+    });
+
+    [Fact]
+    public void A_node_can_lose_its_disk_while_all_nodes_are_down() => Run([.. AllRedis, Raft], world =>
+    {
+        var emptied = world.Scheduler.Pick(world.Nodes[0], world.GetReplicas().FirstOrDefault(world.Nodes[1]));
+        world.Quiesce();
+        world.StopTogether(world.Nodes);
+        emptied.LoseDisk();
+        emptied.Start();
+        world.GetSentinels().ForEach(sentinel => sentinel.Start());
+        world.AssertNotWritable();
+    }, seeds: 4);
+
+    [Fact]
+    public void A_shard_without_replicas_gets_its_slots_back_only_when_all_nodes_respond() =>
+        RunLossy([Sharded with { Shape = new(4, 0, 0) }], world =>
+        {
+            var primary = world.GetPrimary();
+            world.GetPrimary(1).Kill();
+            primary.Kill(restartAfter: 0);
+            primary.LoseDisk();
+            world.AssertNotWritable();
+        });
+
+    [Fact]
+    public void A_primary_without_persistence_does_not_erase_its_replicas() =>
+        Run(AllRedis.Select(options => options with { Durability = Durability.None }), world =>
+        {
+            world.RestartTogether([world.GetPrimary()]);
+            world.Settle();
+            world.Quiesce();
+            world.GetPrimary().KillServer();
+        });
+
+    [Fact]
+    public void A_node_without_files_does_not_outrank_an_old_snapshot() => RunLossy([Replication with { Durability = Durability.Snapshots }], world =>
+    {
+        var replicas = world.GetReplicas();
+        replicas.ForEach(replica => replica.Kill());
+        world.Wait(3000);
+        world.GetPrimary().Kill();
+        world.GetPrimary().Disk.Delete("dump.rdb");
+        replicas.ForEach(replica => replica.Disk.Save("dump.rdb", new Servers.Dataset(world.Ledger[0].Acknowledged[0])));
+        world.Recover();
+        Assert.Contains(world.GetPrimary(), replicas);
+    });
+
+    [Fact]
+    public void A_primary_whose_slow_disk_delayed_its_writes_does_not_overwrite_its_replica() => Run(AllRedis, world =>
+    {
+        var primary = world.GetPrimary();
+        world.Faults.SlowDisk(primary, 700, Faults.UntilHealed);
+        world.Wait(3000);
+        world.Ledger.IsWriting = false;
+        world.Wait(10);
+        primary.KillServer();
+    }, seeds: 4);
+
+    [Fact]
+    public void A_new_primary_that_crashes_before_its_first_rewrite_does_not_resume_from_its_old_file() =>
+        Run(WithFailover.Select(options => options with { RewriteTime = LongWait }), world =>
+        {
+            var (former, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+            replica.StopAndWait();
+            world.Wait(500);
+            world.Quiesce();
+            replica.Start();
+            world.Wait(4000);
+            former.Kill();
+            world.AwaitWritable(FailoverTime);
+            replica.Kill(restartAfter: 0);
+            world.AssertNotWritable();
+        });
+
+    [Fact]
+    public void A_primary_with_a_full_disk_hands_over_and_is_not_ready() => Run(AllRedis, world =>
+    {
+        var primary = world.GetPrimary();
+        world.Faults.FillDisk(primary, Faults.UntilHealed);
+        world.Wait(FailoverTime);
+        Assert.False(primary.IsReady);
+        Assert.NotEqual(primary, world.FindWritable() ?? primary);
+    });
+
+    [Fact]
+    public void A_restart_while_all_disks_are_full_keeps_the_writes_that_a_replica_has() => RunLossy([Sentinel], world =>
+    {
+        world.GetReplicas().Append(world.GetPrimary()).ToList().ForEach(node => world.Faults.FillDisk(node, LongWait));
+        world.Wait(3000);
+        world.RestartTogether([world.GetPrimary()]);
+        world.Wait(LongWait);
+    });
+
+    [Fact]
+    public void A_node_with_damaged_files_sets_them_aside_and_copies_the_primary() => Run(AllRedis, world =>
+    {
+        var damaged = world.Scheduler.Pick(world.GetPrimary(), world.GetReplicas()[0]);
+        damaged.StopAndWait();
+        world.Faults.DamageFiles(damaged);
+        world.Recover();
+        Assert.NotEmpty(damaged.Disk.GetTree("damaged"));
+    });
+
+    [Fact]
+    public void Changing_the_persistence_keeps_the_data() =>
+        Run(AllRedis.Select(options => options with { Durability = Durability.Snapshots }), world =>
+        {
+            foreach (var durability in (Durability[])[Durability.Aof, Durability.Snapshots, Durability.Aof])
+            {
+                world.Durability = durability;
+                world.Scheduler.Pick<Action>(world.RollingUpdate, () => world.RestartTogether(world.Nodes))();
+                world.Settle();
+            }
+        });
+}

@@ -1,0 +1,194 @@
+using NodeAgent.Tests.Simulation.Checks;
+using NodeAgent.Tests.Simulation.Platform;
+using NodeAgent.Tests.Simulation.Runs;
+using static NodeAgent.Tests.Simulation.Scripts.Script;
+
+namespace NodeAgent.Tests.Simulation.Scripts;
+
+/// <summary>Crashes, pauses and partitions primaries, and takes machines away.</summary>
+public sealed class FailureScripts
+{
+    [Fact]
+    public void Writes_resume_within_a_second_after_a_crash() => RunLossy(WithFailover, world =>
+    {
+        world.GetPrimary().Kill();
+        world.AwaitWritable(1000);
+    });
+
+    [Fact]
+    public void Writes_resume_within_a_second_after_only_the_server_crashes() => RunLossy(AllRedis, world =>
+    {
+        world.GetPrimary().KillServer();
+        world.AwaitWritable(1000);
+    });
+
+    [Fact]
+    public void A_primary_whose_machine_disappears_is_replaced() => RunLossy([Sentinel, Sharded], world =>
+    {
+        world.GetMachine(world.GetPrimary().Machine).ForEach(node => node.LosePower());
+        world.AwaitWritable(FailoverTime);
+    });
+
+    [Fact]
+    public void A_primary_that_crashes_while_a_replica_is_gone_resumes() => Run([Replication, .. WithFailover], world =>
+    {
+        world.GetMachine(world.GetReplicas()[0].Machine).Where(node => !node.IsPrimary()).ToList().ForEach(node => node.LosePower());
+        world.Wait(FailoverTime);
+        world.Quiesce();
+        world.GetPrimary().Kill(restartAfter: 0);
+        world.AwaitWritable(5000);
+    });
+
+    [Fact]
+    public void The_only_replica_of_a_pair_need_not_return_for_its_primary_to_resume() =>
+        Run([Replication with { Shape = new(2, 0, 0) }], world =>
+        {
+            world.GetReplicas()[0].LosePower();
+            world.Wait(FailoverTime);
+            world.RestartTogether([world.GetPrimary()]);
+            world.AwaitWritable(5000);
+        });
+
+    [Fact]
+    public void All_nodes_can_restart_without_one_machine() => Run([Sentinel, Sharded], world =>
+    {
+        var lost = world.GetMachine(world.Scheduler.Between(1, 3));
+        world.StopTogether(world.Nodes);
+        world.Nodes.Except(lost).ToList().ForEach(node => node.Start());
+        world.AwaitWritable(LongWait);
+    }, seeds: 6);
+
+    [Fact]
+    public void All_nodes_can_lose_power_and_one_machine_not_return() => RunLossy([Sentinel, Sharded], world =>
+    {
+        var lost = world.GetMachine(world.GetPrimary().Machine);
+        world.Nodes.ForEach(node => node.LosePower(lost.Contains(node) ? null : 1000));
+        world.AwaitWritable(LongWait);
+    });
+
+    [Fact]
+    public void A_replica_can_be_promoted_as_soon_as_it_is_ready() => RunLossy(WithFailover, world =>
+    {
+        var replica = world.GetReplicas()[0];
+        replica.StopAndWait();
+        world.Wait(3000);
+        replica.Start();
+        world.Await(() => replica.IsReady ? null : "the replica isn't ready", LongWait, interval: 1);
+        world.GetPrimary().LosePower();
+        world.AwaitWritable(FailoverTime);
+    });
+
+    [Fact]
+    public void A_replica_that_missed_writes_for_seconds_is_not_promoted() => Run(WithFailover, world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Scheduler.Pick<Action>(
+            () => replica.Kill(), () => world.Faults.Isolate(replica, Faults.UntilHealed), () => world.Faults.Lag(replica, 60_000, 60_000))();
+        world.Wait(8000);
+        primary.Kill();
+        world.Faults.Heal();
+        replica.Start();
+        world.AssertNotWritable();
+    }, seeds: 6);
+
+    [Fact]
+    public void A_replica_that_was_down_during_a_handover_is_not_promoted_after_the_next_crash() => Run(WithFailover, world =>
+    {
+        var former = world.GetPrimary();
+        former.RunCommand("leave");
+        world.Await(() => world.GetPrimary() == former ? "the primary hasn't changed" : null, FailoverTime, interval: 1);
+        former.Kill();
+        world.Wait(8000);
+        world.GetPrimary().Kill();
+        former.Start();
+        world.AssertNotWritable();
+    });
+
+    [Fact]
+    public void The_replica_with_the_most_writes_is_promoted() => RunLossy([Sentinel], world =>
+    {
+        var (lagging, current) = (world.GetReplicas()[0], world.GetReplicas()[1]);
+        world.Faults.Lag(lagging, 60_000, Faults.UntilHealed);
+        world.Wait(800);
+        world.GetPrimary().Kill();
+        world.AwaitWritable(FailoverTime);
+        Assert.Equal(current, world.GetPrimary());
+    });
+
+    [Fact]
+    public void A_partitioned_primary_stops_accepting_writes() => RunLossy(WithFailover, world =>
+    {
+        var primary = world.GetPrimary();
+        world.Faults.Isolate(primary, Faults.UntilHealed);
+        world.Wait(FailoverTime);
+        Assert.False(primary.Redis!.IsWritable || primary.IsReady);
+        Assert.NotNull(world.FindWritable());
+    });
+
+    [Fact]
+    public void A_primary_that_its_replicas_confirm_keeps_accepting_writes_without_sentinels() => Run([Sentinel], world =>
+    {
+        world.GetSentinels().ForEach(sentinel => sentinel.LosePower());
+        world.Wait(LongWait);
+        Assert.True(world.GetPrimary().Redis!.IsWritable);
+    });
+
+    [Fact]
+    public void A_replica_that_is_cut_off_does_not_replace_the_primary() => Run(AllRedis, world =>
+    {
+        var primary = world.GetPrimary();
+        world.Quiesce();
+        world.Faults.Partition(world.GetReplicas(), [primary], Faults.UntilHealed);
+        world.Wait(LongWait);
+        Assert.Equal(primary, world.FindWritable());
+    });
+
+    [Fact]
+    public void A_primary_that_resumes_after_a_pause_does_not_undo_the_failover() => RunLossy(WithFailover, world =>
+    {
+        var former = world.GetPrimary();
+        world.Faults.Pause(former, agent: world.Scheduler.Chance(0.5), server: true, LongWait);
+        world.Wait(FailoverTime);
+        var successor = world.FindWritable();
+        world.Wait(LongWait);
+        Assert.NotEqual(former, successor);
+        Assert.Equal(successor, world.FindWritable());
+    }, seeds: 4);
+
+    [Fact]
+    public void A_primary_whose_agent_hangs_is_not_replaced_until_its_server_has_ended() => RunLossy(WithFailover, world =>
+    {
+        var primary = world.GetPrimary();
+        world.Faults.Pause(primary, agent: true, server: false, Faults.UntilHealed);
+        world.Wait(LongWait);
+        Assert.Equal(primary, world.FindWritable());
+        world.Wait(LongWait);
+    });
+
+    [Fact]
+    public void A_forced_promotion_in_a_cluster_outlasts_the_return_of_the_old_primaries() => RunLossy([Sharded], world =>
+    {
+        var shard = world.Scheduler.Between(0, 2);
+        var replica = world.GetReplicas(shard)[0];
+        world.Quiesce();
+        world.Nodes.FindAll(node => node.IsPrimary()).ForEach(node => node.LosePower());
+        world.Wait(FailoverTime);
+        Assert.True(replica.RunAndWait("promote").IsSuccess);
+        world.Recover();
+        Assert.Equal(replica, world.GetPrimary(shard));
+    }, seeds: 4);
+
+    [Fact]
+    public void A_topology_that_prefers_availability_promotes_an_outdated_replica_after_the_wait() =>
+        RunLossy([.. AllRedis.Select(options => options with { AvailabilityAfter = LongWait + FailoverTime })], world =>
+        {
+            var replicas = world.GetReplicas();
+            replicas.ForEach(replica => replica.Kill());
+            world.Wait(5000);
+            world.GetPrimary().Kill();
+            replicas.ForEach(replica => replica.Start());
+            world.AssertNotWritable();
+            world.Ledger.IsForced = true;
+            world.AwaitWritable(LongWait);
+        });
+}
