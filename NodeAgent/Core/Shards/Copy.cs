@@ -156,7 +156,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     /// </remarks>
     public async Task<bool> SaveAsync(ServerState server) => !IsLive || server.IsLoading
         || (IsAofOff(server) ? await ForgetAsync()
-            : !IsSaved || (server.IsRewriting && Source != node.Name) || await SaveAsync(GetRunningValidity()));
+            : !IsSaved || (server.IsRewriting && Source != node.Name)
+                || (!server.HasDiskError && await SaveAsync(GetRunningValidity())));
 
     /// <summary>Records that the server has shut down without an error, so that its files have everything that it had.</summary>
     public async Task<bool> SaveCleanExitAsync(ServerState server) =>

@@ -145,6 +145,7 @@ internal sealed class Election
         var origin = copies.Find(IsOrigin);
         var others = copies.Where(one => !ReferenceEquals(one, origin))
             .OrderByDescending(one => one.Copy!.Position.Epoch > 0 && HasReachedFloor(one))
+            .ThenBy(one => MayLackInheritedWrites(one, copies))
             .ThenByDescending(one => one.Copy!.Position)
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)
@@ -167,9 +168,19 @@ internal sealed class Election
 
     /// <summary>Returns whether a node was the primary that wrote the newest data, and still has that data.</summary>
     private bool IsOrigin(NodeStatus node) =>
-        node.Copy is { Integrity: not Integrity.Partial } copy
+        node.Copy is { Integrity: not Integrity.Partial } copy && (copy.Integrity == Integrity.Whole || !HasOwnFloor(node))
         && node.Name == _copies.MaxBy(one => one.Copy!.SourceEpoch)!.Copy!.Source
         && (copy.IsUndated || _copies.TrueForAll(one => one.Copy!.Position.Epoch <= copy.Position.Epoch));
+
+    /// <summary>Returns whether a former primary has reported that its files lack some of its writes.</summary>
+    private bool HasOwnFloor(NodeStatus node) => Ballot.Floors.GetValueOrDefault(node.Name) > node.Copy!.Position;
+
+    /// <summary>Returns whether a former primary that lost power may have less than a copy that its record outranks.</summary>
+    /// <remarks>A new primary saves its record at once, but the last writes that it received reach its disk up to a second later.</remarks>
+    private bool MayLackInheritedWrites(NodeStatus node, List<NodeStatus> copies) =>
+        _hasFloors && node.Copy is { Integrity: Integrity.Partial } copy && copy.Source == node.Name && copies.Exists(other =>
+            other.Name != node.Name && other.Copy!.Position.Epoch > 0 && HasReachedFloor(other)
+            && other.Copy.Position.Offset >= copy.Position.Offset);
 
     /// <summary>Returns whether a copy lacks at most the last writes of a primary that failed.</summary>
     /// <remarks>

@@ -77,6 +77,10 @@ internal sealed class Followers(Shard shard)
         }
     }
 
+    /// <summary>Returns a floor for the primary itself if its files lack writes, because it can't record that on its own volume.</summary>
+    public IEnumerable<KeyValuePair<string, Position>> FindOwnFloor() =>
+        shard.Server is { HasDiskError: true } ? [new(_node.Name, shard.Copy.Position)] : [];
+
     /// <summary>Returns the floors for the replicas that have been missing writes for a while.</summary>
     public IEnumerable<KeyValuePair<string, Position>> FindFloors(Term term)
     {

@@ -151,8 +151,9 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         }
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
-        var floors = Followers.FindFloors(Term).ToList();
-        var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(default, server)) || await shard.Copy.SaveAsync(server);
+        var floors = Followers.FindFloors(Term).Concat(Followers.FindOwnFloor()).ToList();
+        var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(shard.Ballots[Term.Shard].GetFloor(_node.Name), server))
+            || await shard.Copy.SaveAsync(server);
         shard.Ballots[Term.Shard] = shard.Ballots[Term.Shard].Raise(floors);
         shard.Ballots.Absent = Rules.FailsOver ? [] : Followers.FindAbsent();
         await shard.Ballots.SaveAsync();

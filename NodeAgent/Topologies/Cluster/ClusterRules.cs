@@ -29,6 +29,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     private IReadOnlyList<string> _voters = [];
     private IReadOnlyList<string> _observers = [];
     private string? _newShard;
+    private string? _source;
     private (string OwnerId, string Shard)? _reportedShard;
 
     /// <summary>The ID of the master that the last survey was about.</summary>
@@ -73,7 +74,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         View = ClusterNodesReply.Parse(reply.AsString(), _node.Endpoint);
         Myself = View.First(one => one.Flags.Contains("myself"));
         Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
-        _members = GetNames(one => one.Id == Myself.Id || one.Id == Owner?.Id || (one.MasterId is not null && one.MasterId == Owner?.Id));
+        _members = GetNames(one => one.Id == Myself.Id || one.Id == Owner?.Id || (one.MasterId is not null && one.MasterId == Owner?.Id)
+            || IsReplacedSource(one));
         _voters = Owner is { Slots.Count: > 0 } ? GetNames(one => one.Slots.Count > 0) : _members;
         _observers = Owner is { Slots.Count: > 0 } ? GetNames(_ => true) : [];
         _newShard = IsEmptyMaster ? _newShard : null;
@@ -82,6 +84,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override string GetShard(Copy copy, BallotFile ballots)
     {
+        _source = copy.Source;
+
         // A master without slots may have been detached from a shard, whose data and ballot are no longer its own.
         if (IsEmptyMaster)
         {
@@ -174,6 +178,10 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     }
 
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
+
+    /// <summary>Returns whether a node wrote this node's data, and hasn't come back as a replica since it lost its slots.</summary>
+    private bool IsReplacedSource(ClusterNode entry) =>
+        entry is { MasterId: null, Slots.Count: 0 } && Myself is { Slots.Count: > 0 } && _source is not null && entry.HostName == _source;
 
     private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
 

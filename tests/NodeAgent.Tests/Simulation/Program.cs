@@ -17,27 +17,32 @@ internal static class Program
                 var failure = Simulator.TryRun(int.Parse(seed), RandomRun.Run, trace);
                 Console.WriteLine($"{trace}{failure ?? "passed"}");
                 return failure is null ? 0 : 1;
-            case ["seeds", var first, var count]:
-                return RunSeeds(int.Parse(first), int.Parse(count));
+            case ["seeds" or "find", var first, var count]:
+                return RunSeeds(int.Parse(first), int.Parse(count), stopsAtFailure: args[0] == "find");
             default:
-                Console.Error.WriteLine("Specify 'seeds FIRST COUNT' or 'trace SEED'.");
+                Console.Error.WriteLine("Specify 'seeds FIRST COUNT', 'find FIRST COUNT' or 'trace SEED'.");
                 return 2;
         }
     }
 
-    private static int RunSeeds(int first, int count)
+    private static int RunSeeds(int first, int count, bool stopsAtFailure)
     {
-        var (start, failures) = (Stopwatch.GetTimestamp(), 0);
+        var (start, runs, failures) = (Stopwatch.GetTimestamp(), 0, 0);
         var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
-        Parallel.ForEach(seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
+        Parallel.ForEach(seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, (seed, loop) =>
         {
+            Interlocked.Increment(ref runs);
             if (Simulator.TryRun(seed, RandomRun.Run) is { } failure)
             {
                 Interlocked.Increment(ref failures);
                 Console.WriteLine($"Seed {seed}: {failure}");
+                if (stopsAtFailure)
+                {
+                    loop.Stop();
+                }
             }
         });
-        Console.WriteLine($"{count - failures} seeds passed and {failures} failed in {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s");
+        Console.WriteLine($"{runs - failures} seeds passed and {failures} failed in {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s");
         return failures == 0 ? 0 : 1;
     }
 }

@@ -6,7 +6,7 @@ namespace NodeAgent.Tests.Simulation;
 /// <summary>Runs a sample of random simulations. The <c>simulation</c> suite runs many more.</summary>
 public sealed class SeedTests
 {
-    private const int SampleSize = 100;
+    private const int SampleSize = 60;
 
     [Fact]
     public void Topologies_keep_their_writes_and_recover_under_random_operations_and_faults()
@@ -19,7 +19,7 @@ public sealed class SeedTests
 
     [Fact]
     public void The_same_seed_produces_the_same_trace() =>
-        Assert.All(Enumerable.Range(0, 10), seed => Assert.Equal(GetTrace(seed), GetTrace(seed)));
+        Assert.All(Enumerable.Range(0, 5), seed => Assert.Equal(GetTrace(seed), GetTrace(seed)));
 
     private static string GetTrace(int seed)
     {

@@ -111,7 +111,7 @@ internal sealed class Ledger(World world)
     {
         foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null))
         {
-            FindMissing(shard, world.Nodes.Where(node => node.IsRunning || world.IsMember(node))).ForEach(write => write.Excuse = "its last copy was destroyed");
+            FindMissing(shard, world.Nodes.Where(node => world.IsMember(node) || node == shard.Primary!.Node)).ForEach(write => write.Excuse = "its last copy was destroyed");
         }
     });
 
@@ -137,6 +137,12 @@ internal sealed class Ledger(World world)
 
             HasPrimaryFailed |= primary.Node.Faults > 0;
             if (world.IsTroubled && (primary.Node.Faults > 0 || !HasQuorum(primary.Node, voter => voter is { IsRunning: true, Faults: 0 })))
+            {
+                shard.LastTrouble = Now;
+            }
+
+            // As in stock Redis, a replica that is connected can be promoted however far it lags.
+            if (primary.Replication.Replicas.Exists(link => link.DrainTime > Now || link.Socket.Peer.Node.PacketLoss > 0))
             {
                 shard.LastTrouble = Now;
             }

@@ -8,7 +8,8 @@ namespace NodeAgent.Tests.Simulation.Runs;
 /// <summary>Injects a random fault.</summary>
 internal sealed class RandomFaults(World world, bool sparesPrimaries)
 {
-    private bool _hasDestroyedDisk;
+    /// <summary>Gets a value indicating whether a node has lost its copy, so that the topology must not shrink to that node.</summary>
+    public bool HasDestroyedDisk { get; private set; }
 
     private Scheduler Scheduler => world.Scheduler;
 
@@ -77,15 +78,16 @@ internal sealed class RandomFaults(World world, bool sparesPrimaries)
     private void DestroyDisk(SimulatedNode node, int? restartAfter)
     {
         // A Raft group can't replace a member unless the others are a majority.
-        var isDispensable = node.Kind != NodeKind.Raft
-            || (node.Server is RaftServer { Group.Members.Count: >= 3 } && world.Nodes.TrueForAll(other => world.IsMember(other) && other.IsReady));
+        var isDispensable = node.Kind == NodeKind.Raft
+            ? node.Server is RaftServer { Group.Members.Count: >= 3 } && world.Nodes.TrueForAll(one => world.IsMember(one) && one.IsReady)
+            : world.Shape.Servers > 1 || world.Nodes.Count == 1;
         var hasOtherCopy = node.Redis is { Replication: { State: LinkState.Up } or { Replicas.Count: > 0 } }
             && world.Nodes.TrueForAll(other => other.IsReady);
         node.Kill(restartAfter);
-        if (!_hasDestroyedDisk && isDispensable)
+        if (!HasDestroyedDisk && isDispensable)
         {
             // Damaged files wait for an operator's repair unless another node can replace them.
-            _hasDestroyedDisk = true;
+            HasDestroyedDisk = true;
             (hasOtherCopy && Scheduler.Chance(0.3) ? () => Faults.DamageFiles(node) : (Action)node.LoseDisk)();
         }
     }

@@ -168,6 +168,7 @@ internal sealed class RandomRun
                 break;
             case 8 or 9 when !NeedsFailover:
                 var shape = ChooseShape(_world.Options.Topology);
+                shape = shape.Servers == 1 && _faults.HasDestroyedDisk ? _world.Shape : shape;
                 _largest = new(Math.Max(shape.Servers, _largest.Servers), Math.Max(shape.Sentinels, _largest.Sentinels), 0);
                 _largest = _largest with { ReplicasPerShard = _world.Options.Topology == NodeKind.Cluster ? (_largest.Servers / 3) - 1 : 0 };
                 _world.Resize(shape);

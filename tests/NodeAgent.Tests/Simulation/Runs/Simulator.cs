@@ -1,4 +1,5 @@
 using System.Text;
+using NodeAgent.Tests.Simulation.Platform;
 using NodeAgent.Tests.Simulation.Runtime;
 using Xunit.Sdk;
 
@@ -18,9 +19,9 @@ internal static class Simulator
             run(new(seed, trace));
             return null;
         }
-        catch (Exception exception) when (exception is SimulationException or XunitException)
+        catch (Exception exception)
         {
-            return exception.Message;
+            return exception is SimulationException or XunitException ? exception.Message : exception.ToString();
         }
     }
 
@@ -33,6 +34,22 @@ internal static class Simulator
             var trace = new StringBuilder();
             TryRun(seed, run, trace);
             throw new SimulationException($"Seed {seed}: {failure}\n\n{string.Join('\n', trace.ToString().Split('\n').TakeLast(ShownLines))}");
+        }
+    }
+
+    /// <summary>Runs a script on a healthy topology that has data, and then checks that the topology recovers with that data.</summary>
+    public static void Run(WorldOptions options, int seeds, Action<World> script)
+    {
+        for (var seed = 0; seed < seeds; seed++)
+        {
+            var isRedis7 = seed % 2 == 0;
+            Run(seed, scheduler =>
+            {
+                var world = new World(scheduler, options with { IsRedis7 = isRedis7 });
+                world.Settle();
+                script(world);
+                world.Recover();
+            });
         }
     }
 }

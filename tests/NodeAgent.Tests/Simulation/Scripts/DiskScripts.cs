@@ -91,6 +91,17 @@ public sealed class DiskScripts
         });
 
     [Fact]
+    public void A_new_primary_that_loses_power_at_once_does_not_overwrite_the_copy_that_it_inherited() => Run([Replication], world =>
+    {
+        var former = world.GetPrimary();
+        former.RunCommand("leave");
+        world.Await(() => former.Redis!.IsPaused ? null : "writes aren't paused", FailoverTime, interval: 1);
+        world.Ledger.IsWriting = false;
+        world.Await(() => world.GetPrimary() == former ? "the primary hasn't changed" : null, FailoverTime, interval: 1);
+        world.GetPrimary().LosePower();
+    });
+
+    [Fact]
     public void A_primary_with_a_full_disk_hands_over_and_is_not_ready() => Run(AllRedis, world =>
     {
         var primary = world.GetPrimary();

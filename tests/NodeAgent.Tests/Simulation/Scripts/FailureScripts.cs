@@ -82,14 +82,22 @@ public sealed class FailureScripts
     public void A_replica_that_missed_writes_for_seconds_is_not_promoted() => Run(WithFailover, world =>
     {
         var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
-        world.Scheduler.Pick<Action>(
-            () => replica.Kill(), () => world.Faults.Isolate(replica, Faults.UntilHealed), () => world.Faults.Lag(replica, 60_000, 60_000))();
+        world.Scheduler.Pick<Action>(() => replica.Kill(), () => world.Faults.Isolate(replica, Faults.UntilHealed))();
         world.Wait(8000);
         primary.Kill();
         world.Faults.Heal();
         replica.Start();
         world.AssertNotWritable();
-    }, seeds: 6);
+    }, seeds: 4);
+
+    [Fact]
+    public void A_replica_that_lags_waits_for_a_crashed_primary_to_restart() => Run(WithFailover, world =>
+    {
+        world.Faults.Lag(world.GetReplicas()[0], LongWait, Faults.UntilHealed);
+        world.Wait(3000);
+        world.GetPrimary().Kill(restartAfter: 2000);
+        world.Wait(FailoverTime);
+    });
 
     [Fact]
     public void A_replica_that_was_down_during_a_handover_is_not_promoted_after_the_next_crash() => Run(WithFailover, world =>

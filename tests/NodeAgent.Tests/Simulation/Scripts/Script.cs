@@ -45,17 +45,7 @@ internal static class Script
     {
         foreach (var options in topologies)
         {
-            for (var seed = 0; seed < seeds; seed++)
-            {
-                var isRedis7 = seed % 2 == 0;
-                Simulator.Run(seed, scheduler =>
-                {
-                    var world = new World(scheduler, options with { IsRedis7 = isRedis7 });
-                    world.Settle();
-                    script(world);
-                    world.Recover();
-                });
-            }
+            Simulator.Run(options, seeds, script);
         }
     }
 

@@ -32,6 +32,8 @@ internal sealed class MonitoredInstance(string host, int port, long now)
 
     public bool IsDown { get; set; }
 
+    public long? DownSince { get; set; }
+
     /// <summary>Gets or sets the host of the master that the server reported, or null if it reported being a master.</summary>
     public string? MasterHost { get; set; }
 

@@ -116,7 +116,7 @@ internal sealed class RedisServer : Server
 
     public override void AcceptWrites()
     {
-        for (var shard = 0; Replication.IsMaster && shard < World.ShardCount; shard++)
+        for (var shard = 0; HasLoaded && Replication.IsMaster && shard < World.ShardCount; shard++)
         {
             if (!Serves(shard) || !IsWritable)
             {

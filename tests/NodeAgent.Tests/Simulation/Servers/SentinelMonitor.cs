@@ -141,6 +141,7 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
         }
 
         instance.IsDown = Now - instance.PingSent > downAfter;
+        instance.DownSince = instance.IsDown ? instance.DownSince ?? Now : null;
     }
 
     private void Connect(MonitoredInstance instance)
@@ -149,7 +150,7 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
         server = server is { Process.IsAlive: true } && (server is SentinelServer) == (instance.Port == SentinelServer.Port) ? server : null;
         if (server != instance.Server)
         {
-            (instance.Server, instance.LastInfo, instance.IsBlocked) = (server, null, false);
+            (instance.Server, instance.IsBlocked) = (server, false);
             instance.IsAuthenticated = server is SentinelServer
                 ? server.Users.Accepts(sentinel.Get("sentinel-user", "default"), sentinel.Get("sentinel-pass"))
                 : server?.Users.Accepts(User, Settings.GetValueOrDefault("auth-pass", "")) == true;
@@ -232,7 +233,8 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
         var others = Replicas.Append(Master).Select(instance => instance.Host).Where(other => other != master).ToList();
         Replicas.Clear();
         others.ForEach(AddReplica);
-        (Master, Selected, _state, IsForced, _lastAttempt) = (new(master, masterPort, Now), null, FailoverState.None, false, null);
+        Master = new(master, masterPort, Now) { LastInfo = Master.LastInfo };
+        (Selected, _state, IsForced, _lastAttempt) = (null, FailoverState.None, false, null);
     }
 
     private void StartFailover(FailoverState state)

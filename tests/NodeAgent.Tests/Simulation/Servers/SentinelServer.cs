@@ -111,6 +111,7 @@ internal sealed class SentinelServer : Server
         [
             "ip", instance.Host, "port", $"{instance.Port}", "runid", instance.RunId, "flags", flags,
             "last-ping-sent", $"{Now - instance.PingSent ?? 0}", "last-ok-ping-reply", $"{Now - instance.LastValidReply}",
+            "s-down-time", $"{Now - instance.DownSince ?? 0}",
             "info-refresh", $"{Now - instance.LastInfo ?? 0}", "role-reported", instance.MasterHost is null ? "master" : "slave",
         ];
         fields.AddRange(kind switch
