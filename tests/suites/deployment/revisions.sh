@@ -35,7 +35,7 @@ retire() { kill -KILL "$(cat "$world/$1/pid")" 2>/dev/null; }
 
 # The scripts of the revisions. Each function reads the published script.
 good() { sed 's/"ConnectsByName": false/"ConnectsByName": true/'; }
-crashing() { good | sed 's|^\(#settings *\)"dir /data",$|&\n\1"port invalid",|'; }
+crashing() { good | sed 's|^#settings *"dir /data"|#settings "port invalid",\n&|'; }
 
 # deploy REVISION SCRIPT_FUNCTION: starts a revision of every node. The script is a secret, so it also changes for the existing revisions.
 deploy() {
