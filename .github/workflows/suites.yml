@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [backup, chaos, containers, deployment, drills, libraries, nightly, operations, packages, redis, upgrade]
+        suite: [backup, chaos, containers, deployment, drills, libraries, nightly, operations, packages, redis, simulation, upgrade]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:

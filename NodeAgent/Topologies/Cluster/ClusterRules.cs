@@ -74,8 +74,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         View = ClusterNodesReply.Parse(reply.AsString(), _node.Endpoint);
         Myself = View.First(one => one.Flags.Contains("myself"));
         Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
-        _members = GetNames(one => one.Id == Myself.Id || one.Id == Owner?.Id || (one.MasterId is not null && one.MasterId == Owner?.Id)
-            || IsReplacedSource(one));
+        _members = FindMembers();
         _voters = Owner is { Slots.Count: > 0 } ? GetNames(one => one.Slots.Count > 0) : _members;
         _observers = Owner is { Slots.Count: > 0 } ? GetNames(_ => true) : [];
         _newShard = IsEmptyMaster ? _newShard : null;
@@ -85,6 +84,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     public override string GetShard(Copy copy, BallotFile ballots)
     {
         _source = copy.Source;
+        _members = FindMembers();
 
         // A master without slots may have been detached from a shard, whose data and ballot are no longer its own.
         if (IsEmptyMaster)
@@ -178,6 +178,9 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     }
 
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
+
+    private List<string> FindMembers() => GetNames(one => one.Id == Myself!.Id || one.Id == Owner?.Id
+        || (one.MasterId is not null && one.MasterId == Owner?.Id) || IsReplacedSource(one));
 
     /// <summary>Returns whether a node wrote this node's data, and hasn't come back as a replica since it lost its slots.</summary>
     private bool IsReplacedSource(ClusterNode entry) =>

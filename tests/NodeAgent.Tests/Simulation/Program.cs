@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Reflection;
 using System.Text;
 using NodeAgent.Tests.Simulation.Runs;
+using NodeAgent.Tests.Simulation.Runtime;
+using NodeAgent.Tests.Simulation.Scripts;
 
 namespace NodeAgent.Tests.Simulation;
 
@@ -17,32 +20,52 @@ internal static class Program
                 var failure = Simulator.TryRun(int.Parse(seed), RandomRun.Run, trace);
                 Console.WriteLine($"{trace}{failure ?? "passed"}");
                 return failure is null ? 0 : 1;
-            case ["seeds" or "find", var first, var count]:
-                return RunSeeds(int.Parse(first), int.Parse(count), stopsAtFailure: args[0] == "find");
+            case ["seeds", var first, var count]:
+                return RunSeeds(int.Parse(first), int.Parse(count));
+            case ["rules", .. var names]:
+                return names.Count(name => !IsNeeded(name)) == 0 ? 0 : 1;
             default:
-                Console.Error.WriteLine("Specify 'seeds FIRST COUNT', 'find FIRST COUNT' or 'trace SEED'.");
+                Console.Error.WriteLine("Specify 'seeds FIRST COUNT', 'rules NAME...' or 'trace SEED'.");
                 return 2;
         }
     }
 
-    private static int RunSeeds(int first, int count, bool stopsAtFailure)
+    /// <summary>Removes a rule from a copy of the agent that the suite has edited, and returns whether a script fails.</summary>
+    private static bool IsNeeded(string rule)
     {
-        var (start, runs, failures) = (Stopwatch.GetTimestamp(), 0, 0);
-        var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
-        Parallel.ForEach(seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, (seed, loop) =>
+        AppContext.SetData("RemovedRule", rule);
+        var failed = typeof(Script).Assembly.GetExportedTypes().Where(type => type.Namespace == typeof(Script).Namespace)
+            .SelectMany(type => type.GetMethods()).Where(method => method.IsDefined(typeof(FactAttribute))).FirstOrDefault(Fails);
+        Console.WriteLine($"{rule}: {failed?.Name ?? "NOT DETECTED"}");
+        return failed is not null;
+    }
+
+    private static bool Fails(MethodInfo script)
+    {
+        try
         {
-            Interlocked.Increment(ref runs);
+            script.CreateDelegate<Action>(Activator.CreateInstance(script.DeclaringType!))();
+            return false;
+        }
+        catch (SimulationException)
+        {
+            return true;
+        }
+    }
+
+    private static int RunSeeds(int first, int count)
+    {
+        var (start, failures) = (Stopwatch.GetTimestamp(), 0);
+        var seeds = Partitioner.Create(Enumerable.Range(first, count), EnumerablePartitionerOptions.NoBuffering);
+        Parallel.ForEach(seeds, new() { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
+        {
             if (Simulator.TryRun(seed, RandomRun.Run) is { } failure)
             {
                 Interlocked.Increment(ref failures);
                 Console.WriteLine($"Seed {seed}: {failure}");
-                if (stopsAtFailure)
-                {
-                    loop.Stop();
-                }
             }
         });
-        Console.WriteLine($"{runs - failures} seeds passed and {failures} failed in {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s");
+        Console.WriteLine($"{count - failures} seeds passed and {failures} failed in {Stopwatch.GetElapsedTime(start).TotalSeconds:F0} s");
         return failures == 0 ? 0 : 1;
     }
 }

@@ -71,8 +71,9 @@ internal sealed class Ledger(World world)
             return;
         }
 
-        var isNew = server != shard.Primary || server.MasterSince != shard.TermStart;
-        if (!isNew || (server.MasterSince < shard.TermStart && _failures.TryGetValue(server, out var failure) && Now - failure.Until <= Window))
+        var isCurrent = server == shard.Primary && server.MasterSince == shard.TermStart;
+        if (isCurrent
+            || (server.MasterSince < shard.TermStart && _failures.TryGetValue(server, out var last) && Now - last.Until <= Window))
         {
             return;
         }
@@ -111,7 +112,8 @@ internal sealed class Ledger(World world)
     {
         foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null))
         {
-            FindMissing(shard, world.Nodes.Where(node => world.IsMember(node) || node == shard.Primary!.Node)).ForEach(write => write.Excuse = "its last copy was destroyed");
+            FindMissing(shard, world.Nodes.Where(node => world.IsMember(node) || node == shard.Primary!.Node))
+                .ForEach(write => write.Excuse = "its last copy was destroyed");
         }
     });
 

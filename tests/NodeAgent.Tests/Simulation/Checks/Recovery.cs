@@ -8,7 +8,7 @@ namespace NodeAgent.Tests.Simulation.Checks;
 /// <summary>Checks that a topology becomes writable and healthy in time.</summary>
 internal static class Recovery
 {
-    /// <summary>The time for a topology to recover. It allows for a graceful stop, the platform's restart and a full synchronization.</summary>
+    /// <summary>The time for a topology to recover. It allows for a graceful stop, a restart and a full synchronization.</summary>
     public const int Limit = 120_000;
 
     private const int SlotCount = 16_384;
@@ -26,7 +26,7 @@ internal static class Recovery
 
     /// <summary>Waits until every shard is writable, every member is ready and has the data, and the other nodes have stopped.</summary>
     public static void AwaitHealthy(this World world, int limit = Limit) =>
-        world.Await(() => DescribeOutage(world) ?? world.Nodes.Select(DescribeProblem).FirstOrDefault(problem => problem is not null), limit);
+        world.Await(() => DescribeOutage(world) ?? world.Nodes.Select(DescribeProblem).OfType<string>().FirstOrDefault(), limit);
 
     /// <summary>Checks that the primaries have every write that no exception excuses.</summary>
     public static void CheckData(this World world)
@@ -34,7 +34,8 @@ internal static class Recovery
         for (var shard = 0; shard < world.ShardCount; shard++)
         {
             var server = world.FindWritable(shard)?.Server;
-            if (world.Ledger[shard].FindMissing((server as RedisServer)?.Data ?? (server as RaftServer)?.Group?.Data).FirstOrDefault() is { } lost)
+            var data = (server as RedisServer)?.Data ?? (server as RaftServer)?.Group?.Data;
+            if (world.Ledger[shard].FindMissing(data).FirstOrDefault() is { } lost)
             {
                 throw new SimulationException($"{lost} was lost");
             }

@@ -12,7 +12,10 @@ internal sealed class SimulatedFiles(SimulatedNode node, SimulatedHost host) : I
     public long? GetWriteTime(string path) => node.Disk.Find(path)?.WriteTime;
 
     public IReadOnlyList<string> List(string directory) =>
-        [.. node.Disk.GetTree(directory).Where(path => path != directory).Select(path => path[directory.Length..].TrimStart('/').Split('/')[0]).Distinct()];
+    [
+        .. node.Disk.GetTree(directory).Where(path => path != directory)
+            .Select(path => path[directory.Length..].TrimStart('/').Split('/')[0]).Distinct(),
+    ];
 
     public Task<bool> SaveAsync(string path, string text) => ChangeAsync(() =>
     {

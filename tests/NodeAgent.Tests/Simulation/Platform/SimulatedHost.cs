@@ -163,7 +163,8 @@ internal sealed class SimulatedHost : INodeHost
         Perform(() =>
         {
             var target = World.Network.Reach(_node, server.Host);
-            Process.After(target is { Server: null or { Process.IsAlive: false } } ? 1 : ToMilliseconds(timeout), () => reply.TrySetResult(null));
+            var isRefused = target is { Server: null or { Process.IsAlive: false } };
+            Process.After(isRefused ? 1 : ToMilliseconds(timeout), () => reply.TrySetResult(null));
             if (target?.Server is { Process.IsAlive: true } other)
             {
                 var socket = Socket.Connect(_node, Process, target, other.Process);

@@ -42,8 +42,11 @@ internal sealed class RandomRun
         _scheduler = scheduler;
         var kind = scheduler.Pick(NodeKind.Replication, NodeKind.Replication, NodeKind.Monitored, NodeKind.Monitored, NodeKind.Monitored,
             NodeKind.Monitored, NodeKind.Cluster, NodeKind.Cluster, NodeKind.Raft);
-        _profile = scheduler.Pick(Profile.Graceful, Profile.SecondaryFaults, Profile.AnyFaults, Profile.AnyFaults, Profile.AnyFaults,
-            kind is NodeKind.Monitored or NodeKind.Cluster ? scheduler.Pick(Profile.MachineLoss, Profile.MachineLoss, Profile.Crash) : Profile.AnyFaults);
+        var failover = kind is NodeKind.Monitored or NodeKind.Cluster
+            ? scheduler.Pick(Profile.MachineLoss, Profile.MachineLoss, Profile.Crash)
+            : Profile.AnyFaults;
+        _profile = scheduler.Pick(
+            Profile.Graceful, Profile.SecondaryFaults, Profile.AnyFaults, Profile.AnyFaults, Profile.AnyFaults, failover);
         var options = ChooseOptions(kind);
         scheduler.Log("run", $"{_profile} {options}");
         (_world, _largest) = (new(scheduler, options), options.Shape);
@@ -64,7 +67,8 @@ internal sealed class RandomRun
         catch (SimulationException exception)
         {
             var options = run._world.Options;
-            throw new SimulationException($"[{options.Topology} {options.Shape}, {options.Durability}, {run._profile}] {exception.Message}");
+            throw new SimulationException(
+                $"[{options.Topology} {options.Shape}, {options.Durability}, {run._profile}] {exception.Message}");
         }
     }
 
@@ -112,7 +116,8 @@ internal sealed class RandomRun
 
     private TopologyShape ChooseShape(NodeKind kind) => kind switch
     {
-        NodeKind.Cluster => NeedsFailover ? new(6, 0, 1) : _scheduler.Pick<TopologyShape>(new(3, 0, 0), new(6, 0, 1), new(6, 0, 1), new(9, 0, 2)),
+        NodeKind.Cluster when NeedsFailover => new(6, 0, 1),
+        NodeKind.Cluster => _scheduler.Pick<TopologyShape>(new(3, 0, 0), new(6, 0, 1), new(6, 0, 1), new(9, 0, 2)),
         NodeKind.Monitored when NeedsFailover => new(_scheduler.Between(2, 3), 3, 0),
         NodeKind.Monitored => new(_scheduler.Pick(2, 2, 3, 3, 4), _scheduler.Pick(3, 3, 3, 3, 5), 0),
         NodeKind.Raft => new(_scheduler.Pick(1, 3, 3, 5), 0, 0),
@@ -124,7 +129,8 @@ internal sealed class RandomRun
         _world.Ledger.IsWriting = _scheduler.Chance(0.85);
         if (HasFaults && _scheduler.Chance(0.5))
         {
-            _world.Aim(_scheduler.Between(1, _scheduler.Pick(MaxAim / 5, MaxAim)), node => _faults.Strike(_scheduler.Chance(0.6) ? node : PickNode()));
+            var effect = _scheduler.Between(1, _scheduler.Pick(MaxAim / 5, MaxAim));
+            _world.Aim(effect, node => _faults.Strike(_scheduler.Chance(0.6) ? node : PickNode()));
         }
 
         if (HasFaults && _scheduler.Chance(0.55))
@@ -169,8 +175,10 @@ internal sealed class RandomRun
             case 8 or 9 when !NeedsFailover:
                 var shape = ChooseShape(_world.Options.Topology);
                 shape = shape.Servers == 1 && _faults.HasDestroyedDisk ? _world.Shape : shape;
-                _largest = new(Math.Max(shape.Servers, _largest.Servers), Math.Max(shape.Sentinels, _largest.Sentinels), 0);
-                _largest = _largest with { ReplicasPerShard = _world.Options.Topology == NodeKind.Cluster ? (_largest.Servers / 3) - 1 : 0 };
+                _largest = (shape.Servers > _largest.Servers ? shape : _largest) with
+                {
+                    Sentinels = Math.Max(shape.Sentinels, _largest.Sentinels),
+                };
                 _world.Resize(shape);
                 break;
             case 10 when _revokedPasswords.Count == 0:
@@ -179,7 +187,9 @@ internal sealed class RandomRun
                 Redeploy();
                 break;
             default:
-                _world.Durability = NeedsFailover ? _world.Durability : _scheduler.Pick(Durability.Aof, Durability.AofAlways, Durability.Snapshots);
+                _world.Durability = NeedsFailover
+                    ? _world.Durability
+                    : _scheduler.Pick(Durability.Aof, Durability.AofAlways, Durability.Snapshots);
                 Redeploy();
                 break;
         }

@@ -33,7 +33,8 @@ internal static class Simulator
         {
             var trace = new StringBuilder();
             TryRun(seed, run, trace);
-            throw new SimulationException($"Seed {seed}: {failure}\n\n{string.Join('\n', trace.ToString().Split('\n').TakeLast(ShownLines))}");
+            var end = string.Join('\n', trace.ToString().Split('\n').TakeLast(ShownLines));
+            throw new SimulationException($"Seed {seed}: {failure}\n\n{end}");
         }
     }
 

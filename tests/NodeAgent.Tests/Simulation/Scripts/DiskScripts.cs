@@ -51,17 +51,18 @@ public sealed class DiskScripts
         });
 
     [Fact]
-    public void A_node_without_files_does_not_outrank_an_old_snapshot() => RunLossy([Replication with { Durability = Durability.Snapshots }], world =>
-    {
-        var replicas = world.GetReplicas();
-        replicas.ForEach(replica => replica.Kill());
-        world.Wait(3000);
-        world.GetPrimary().Kill();
-        world.GetPrimary().Disk.Delete("dump.rdb");
-        replicas.ForEach(replica => replica.Disk.Save("dump.rdb", new Servers.Dataset(world.Ledger[0].Acknowledged[0])));
-        world.Recover();
-        Assert.Contains(world.GetPrimary(), replicas);
-    });
+    public void A_node_without_files_does_not_outrank_an_old_snapshot() =>
+        RunLossy([Replication with { Durability = Durability.Snapshots }], world =>
+        {
+            var replicas = world.GetReplicas();
+            replicas.ForEach(replica => replica.Kill());
+            world.Wait(3000);
+            world.GetPrimary().Kill();
+            world.GetPrimary().Disk.Delete("dump.rdb");
+            replicas.ForEach(replica => replica.Disk.Save("dump.rdb", new Servers.Dataset(world.Ledger[0].Acknowledged[0])));
+            world.Recover();
+            Assert.Contains(world.GetPrimary(), replicas);
+        });
 
     [Fact]
     public void A_primary_whose_slow_disk_delayed_its_writes_does_not_overwrite_its_replica() => Run(AllRedis, world =>

@@ -141,7 +141,8 @@ public sealed class RestartScripts
         world.Password = "new";
         world.Nodes[0].Stop(restartAfter: 0);
         world.Wait(LongWait);
-        Assert.All(world.Nodes, node => Assert.True(node.Server!.Users.Accepts("default", old) && node.Server.Users.Accepts("default", "new")));
+        Assert.All(world.Nodes, node => Assert.True(node.Server!.Users.Accepts("default", old)));
+        Assert.All(world.Nodes, node => Assert.True(node.Server!.Users.Accepts("default", "new")));
         world.RollingUpdate();
         world.Wait(LongWait);
         Assert.All(world.Nodes, node => Assert.False(node.Server!.Users.Accepts("default", old)));

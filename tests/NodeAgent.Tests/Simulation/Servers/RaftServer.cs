@@ -135,8 +135,8 @@ internal sealed class RaftServer(SimulatedNode node, IEnumerable<string> configu
     private bool CanReach(RaftServer other) => other.Process.IsResponsive && World.Network.AreConnected(Node, other.Node);
 
     private RaftServer? FindConnected(long id) =>
-        Group!.Members.GetValueOrDefault(id)?.Server is RaftServer { _isLoading: false } other && other._membership == new Membership(Group, id)
-            && CanReach(other) ? other : null;
+        Group!.Members.GetValueOrDefault(id)?.Server is RaftServer { _isLoading: false } other
+            && other._membership == new Membership(Group, id) && CanReach(other) ? other : null;
 
     private bool HasQuorum() => Group!.Members.Keys.Count(id => FindConnected(id) is not null) * 2 > Group.Members.Count;
 

@@ -81,7 +81,8 @@ internal sealed class RedisReplication(RedisServer server)
 
     private long Now => Scheduler.Now;
 
-    public Dataset CreateSnapshot() => (IsMaster ? _backlogStart is not null : _canResume) ? new(server.Data, Id, Offset) : new(server.Data);
+    public Dataset CreateSnapshot() =>
+        (IsMaster ? _backlogStart is not null : _canResume) ? new(server.Data, Id, Offset) : new(server.Data);
 
     /// <summary>Restores the position that a snapshot has. After loading an AOF, the server has a new ID and the offset 0.</summary>
     public void Restore(Dataset loaded)

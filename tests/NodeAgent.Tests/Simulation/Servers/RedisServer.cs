@@ -72,7 +72,7 @@ internal sealed class RedisServer : Server
         {
             if (loaded.IsDamaged)
             {
-                Crash(Storage.IsAofOn ? "Bad file format reading the append only file" : "Short read or OOM loading DB. Unrecoverable error");
+                Crash(Storage.IsAofOn ? "Bad file format reading the append only file" : "Short read or OOM loading DB");
                 return;
             }
 
@@ -341,7 +341,8 @@ internal sealed class RedisServer : Server
                 break;
             case "persistence":
                 text.Append($"loading:{(IsLoading ? 1 : 0)}\r\nrdb_changes_since_last_save:{Storage.Changes}\r\n")
-                    .Append($"rdb_last_save_time:{Storage.LastSave / 1000}\r\nrdb_last_bgsave_status:{(Storage.HasSaveFailed ? "err" : "ok")}\r\n")
+                    .Append($"rdb_last_save_time:{Storage.LastSave / 1000}\r\n")
+                    .Append($"rdb_last_bgsave_status:{(Storage.HasSaveFailed ? "err" : "ok")}\r\n")
                     .Append($"aof_enabled:{(Storage.IsAofOn ? 1 : 0)}\r\naof_rewrite_in_progress:{(Storage.IsRewriting ? 1 : 0)}\r\n")
                     .Append($"aof_rewrite_scheduled:0\r\naof_last_bgrewrite_status:{(Storage.HasRewriteFailed ? "err" : "ok")}\r\n")
                     .Append($"aof_last_write_status:{(Storage.HasWriteFailed ? "err" : "ok")}\r\n");

@@ -131,7 +131,8 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
         var isPingDue = Now >= instance.NextPing;
         if (isPingDue || (instance.Server is not null && (Now >= instance.NextHello || IsInfoDue(instance))))
         {
-            (instance.NextPing, instance.PingSent) = isPingDue ? (Now + PingPeriod, instance.PingSent ?? Now) : (instance.NextPing, instance.PingSent);
+            instance.NextPing = isPingDue ? Now + PingPeriod : instance.NextPing;
+            instance.PingSent ??= isPingDue ? Now : null;
             Connect(instance);
             instance.IsBlocked &= instance.Server is RedisServer { IsPaused: true };
             if (instance is { Server.Process.IsResponsive: true, IsAuthenticated: true, IsBlocked: false })
@@ -147,7 +148,8 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
     private void Connect(MonitoredInstance instance)
     {
         var server = World.Network.Reach(sentinel.Node, instance.Host)?.Server;
-        server = server is { Process.IsAlive: true } && (server is SentinelServer) == (instance.Port == SentinelServer.Port) ? server : null;
+        var listensOnPort = (server is SentinelServer) == (instance.Port == SentinelServer.Port);
+        server = server is { Process.IsAlive: true } && listensOnPort ? server : null;
         if (server != instance.Server)
         {
             (instance.Server, instance.IsBlocked) = (server, false);
@@ -273,7 +275,8 @@ internal sealed class SentinelMonitor(SentinelServer sentinel, string name, stri
     {
         switch (_state)
         {
-            case FailoverState.Electing when ReachablePeers.Append(this).Count(voter => voter.Vote(sentinel.Id, _failoverEpoch)) >= Majority:
+            case FailoverState.Electing
+                when ReachablePeers.Append(this).Count(voter => voter.Vote(sentinel.Id, _failoverEpoch)) >= Majority:
                 Enter(FailoverState.Selecting);
                 break;
             case FailoverState.Electing when Now - _stateSince > Math.Min(InfoPeriod, FailoverTimeout):
