@@ -5,14 +5,10 @@ namespace Tidy.Tests;
 /// <summary>Checks that the simulator can run the node agent's core, and can remove each of its rules.</summary>
 public sealed partial class NodeAgentTests
 {
-    /// <summary>The directory that adapts RedisLib's resharding, which runs on other threads and isn't simulated.</summary>
-    private const string Resharding = "NodeAgent/Topologies/Cluster/Resizing/Reshard";
-
     [Fact]
     public void The_core_uses_no_clock_socket_file_or_thread() => Assert.Empty(
         from file in Repository.CSharp("NodeAgent/Core/").Concat(Repository.CSharp("NodeAgent/Topologies/"))
         from use in Effect().Matches(Repository.ReadCode(file))
-        where !(file.StartsWith(Resharding, StringComparison.Ordinal) && use.Groups["thread"].Success)
         select $"{file}: {use.Value}");
 
     [Fact]
@@ -25,7 +21,7 @@ public sealed partial class NodeAgentTests
     [GeneratedRegex(
         @"\b(NodeAgent\.Host|System\.(IO|Net\.Sockets|Diagnostics)|TimeProvider\.System|Stopwatch|PeriodicTimer|CancelAfter|Random\w*\."
             + @"|DateTime(Offset)?\.(Utc)?Now|Guid\.NewGuid|(?<!\.)(File|Directory|Environment|Console|Dns)\.|Task\.Delay"
-            + @"|(?<thread>Task\.(Run|Yield|Factory)\b|Thread\w*\.|new Thread|Parallel\.|ConfigureAwait|Interlocked\.|lock \())",
+            + @"|Task\.(Run|Yield|Factory)\b|Thread\w*\.|new Thread|Parallel\.|ConfigureAwait|Interlocked\.|lock \()",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 5000)]
     private static partial Regex Effect();

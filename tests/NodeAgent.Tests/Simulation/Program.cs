@@ -23,7 +23,7 @@ internal static class Program
             case ["seeds", var first, var count]:
                 return RunSeeds(int.Parse(first), int.Parse(count));
             case ["rules", .. var names]:
-                return names.Count(name => !IsNeeded(name)) == 0 ? 0 : 1;
+                return Array.FindAll(names, IsNeeded).Length == names.Length ? 0 : 1;
             default:
                 Console.Error.WriteLine("Specify 'seeds FIRST COUNT', 'rules NAME...' or 'trace SEED'.");
                 return 2;

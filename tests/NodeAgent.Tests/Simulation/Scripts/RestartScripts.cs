@@ -1,5 +1,4 @@
 using NodeAgent.Tests.Simulation.Checks;
-using NodeAgent.Tests.Simulation.Platform;
 using NodeAgent.Tests.Simulation.Runs;
 using static NodeAgent.Tests.Simulation.Scripts.Script;
 
