@@ -11,6 +11,9 @@ internal sealed class Lifecycle(Node node, Membership membership, Passwords pass
     /// <summary>The divisor of the memory limit that gives <c>maxmemory</c>. A fork can double the memory that the data uses.</summary>
     private const int MemoryDivisor = 2;
 
+    /// <summary>The part of the memory limit that is reserved for the agent and a health check, unless that's more than half.</summary>
+    private const long AgentMemory = 64 << 20;
+
     private static readonly TimeSpan RestartWindow = TimeSpan.FromMinutes(1);
 
     private readonly Queue<TimeSpan> _restarts = new();
@@ -89,8 +92,8 @@ internal sealed class Lifecycle(Node node, Membership membership, Passwords pass
 
     private string[] GetMemorySettings() =>
         node.Host.MemoryLimit is { } limit && node.Settings is { IsRaftNode: false, Kind: not (NodeKind.Sentinel or NodeKind.Raft) }
-            && node.ServerSettings.Get("maxmemory") is null
-            ? [$"maxmemory {limit / MemoryDivisor}"]
+            && node.ServerSettings.Get("maxmemory", "include") is null
+            ? [$"maxmemory {Math.Max(limit - AgentMemory, limit / 2) / MemoryDivisor}"]
             : [];
 
     private async Task<bool> ShouldRestartAsync(int code, bool canRestart)

@@ -38,7 +38,7 @@ internal sealed class Candidacy(Shard shard)
     public async Task<Promotion?> ClaimAsync(Decision.Claim surveyed, TimeSpan waited)
     {
         // A primary that resumes alone must not outrank a node that an operator has promoted in the meantime.
-        var (newest, epoch) = (_newest, surveyed.IsAlone ? _newest.Epoch + 1 : shard.CreateEpoch(_newest.Epoch));
+        var (newest, epoch) = (_newest, shard.CreateEpoch(_newest.Epoch, followsClock: !surveyed.IsAlone));
         if (await SendClaimAsync(epoch, isForced: false) is { } replies)
         {
             // A node that refused has promised nothing, so it counts only if it shows a rival.

@@ -13,6 +13,9 @@ internal sealed class Shard
     /// <summary>The interval at which a step that blocks writes checks whether it's complete.</summary>
     public static readonly TimeSpan UrgentInterval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The number of nodes that can have distinct epochs in one second. Redis recommends no larger cluster.</summary>
+    private const long EpochsPerSecond = 1000;
+
     private readonly Func<NodeStatus> _describeNode;
     private TimeSpan _successorExpiry;
 
@@ -100,8 +103,14 @@ internal sealed class Shard
         return Rules.Filter(request.Shard!, replies);
     }
 
-    /// <summary>Returns an epoch for a claim. It follows the clock, so that a forced claim also outranks unreachable nodes.</summary>
-    public long CreateEpoch(long newest) => Math.Max(newest + 1, Node.Host.Time.GetUtcNow().ToUnixTimeSeconds());
+    /// <summary>Returns an epoch for a claim. It ends with the node's number, so that two nodes never claim the same one.</summary>
+    /// <param name="newest">The highest epoch that is known.</param>
+    /// <param name="followsClock">Whether the epoch is at least the current time, so that it also outranks unreachable nodes.</param>
+    public long CreateEpoch(long newest, bool followsClock = true)
+    {
+        var second = Math.Max((newest / EpochsPerSecond) + 1, followsClock ? Node.Host.Time.GetUtcNow().ToUnixTimeSeconds() : 0);
+        return (second * EpochsPerSecond) + (long.Parse(Node.Name.AsSpan(Node.Name.LastIndexOf('-') + 1)) % EpochsPerSecond);
+    }
 
     public CopyStatus Describe()
     {
