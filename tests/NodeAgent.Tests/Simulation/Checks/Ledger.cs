@@ -53,8 +53,9 @@ internal sealed class Ledger(World world)
             return;
         }
 
-        // A node that has hung can't fence itself, so it has the same time after it resumes.
-        var fenceTime = Math.Max(failure.Since + world.Options.DetectionTime, server.Node.LastHang) + Window;
+        // A cluster's server fences itself only when its own view has no majority. A node that hangs can't until it resumes.
+        var since = server.Cluster is null ? failure.Since : Math.Max(failure.Since, world.Faults.LastPartition);
+        var fenceTime = Math.Max(since + world.Options.DetectionTime, server.Node.LastHang) + Window;
         write.Excuse = IsForced ? "forced promotion" : hasFailed && Now <= fenceTime ? "a replaced primary hadn't noticed yet" : null;
         if (write.Excuse is null)
         {

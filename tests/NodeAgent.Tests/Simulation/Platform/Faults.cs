@@ -13,6 +13,9 @@ internal sealed class Faults(World world)
 
     public bool IsAnyActive => _active.Count > 0;
 
+    /// <summary>Gets the time at which the latest partition began.</summary>
+    public long LastPartition { get; private set; }
+
     public void Pause(SimulatedNode node, bool agent, bool server, int duration)
     {
         var processes = new[] { agent ? node.Host?.Process : null, server ? node.Server?.Process : null }
@@ -30,6 +33,7 @@ internal sealed class Faults(World world)
     {
         var links = from.SelectMany(_ => to, (source, target) => (source, target)).Where(link => link.source != link.target).ToList();
         links.AddRange(isOneWay ? [] : [.. links.Select(link => (link.target, link.source))]);
+        LastPartition = world.Scheduler.Now;
         links.ForEach(link => world.Network.Cut(link.source, link.target));
         foreach (var node in from)
         {

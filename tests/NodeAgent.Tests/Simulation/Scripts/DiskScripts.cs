@@ -80,11 +80,9 @@ public sealed class DiskScripts
         Run(WithFailover.Select(options => options with { RewriteTime = LongWait }), world =>
         {
             var (former, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
-            replica.StopAndWait();
-            world.Wait(500);
+            replica.Kill(restartAfter: 0);
+            world.Wait(3000);
             world.Quiesce();
-            replica.Start();
-            world.Wait(4000);
             former.Kill();
             world.AwaitWritable(FailoverTime);
             replica.Kill(restartAfter: 0);

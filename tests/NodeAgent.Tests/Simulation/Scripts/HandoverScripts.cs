@@ -101,6 +101,19 @@ public sealed class HandoverScripts
     });
 
     [Fact]
+    public void A_replica_that_was_removed_and_added_again_is_not_promoted_with_its_old_copy() => Run([Sentinel], world =>
+    {
+        var shape = world.Shape;
+        world.Nodes[2].Kill();
+        world.Resize(shape with { Servers = 2 });
+        world.GetPrimary().RunAndWait("leave");
+        world.Wait(8000);
+        world.Nodes.GetRange(0, 2).ForEach(node => node.Kill());
+        world.Resize(shape);
+        world.AssertNotWritable();
+    });
+
+    [Fact]
     public void A_surplus_replica_is_not_promoted_behind_the_backs_of_the_members() => Run([Sentinel], world =>
     {
         var members = world.Nodes.GetRange(0, 2);
@@ -110,6 +123,7 @@ public sealed class HandoverScripts
         members[0].StopAndWait();
         world.Wait(FailoverTime);
         world.StopTogether(world.GetSentinels());
+        world.Faults.Isolate(world.Nodes[2], Faults.UntilHealed);
         members.ForEach(node => node.Start());
         world.Wait(3000);
     });

@@ -54,18 +54,19 @@ public sealed class RestartScripts
     });
 
     [Fact]
-    public void Replicas_do_not_copy_a_node_that_has_taken_the_address_of_their_primary() => Run(AllRedis, world =>
+    public void A_replica_does_not_copy_a_primary_that_has_taken_the_address_of_its_own() => Run([Sharded], world =>
     {
-        var (primary, stranger) = (world.GetPrimary(), world.GetPrimary(world.ShardCount - 1));
+        // A node that starts gets the lowest free address.
+        var shards = Enumerable.Range(0, 3).OrderBy(shard => world.GetPrimary(shard).Address, StringComparer.Ordinal).ToList();
+        var (primary, stranger, replica) = (world.GetPrimary(shards[0]), world.GetPrimary(shards[1]), world.GetReplicas(shards[0])[0]);
         world.Quiesce();
-        world.StopTogether(world.Nodes);
-
-        // Each node gets the lowest free address.
-        var order = world.Nodes.OrderBy(node => node.Address, StringComparer.Ordinal).ToList();
-        order[order.IndexOf(stranger)] = primary;
-        order[order.FindIndex(node => node.Address == primary.Address && node == primary)] = stranger;
-        order.Where(node => node != primary).ToList().ForEach(node => node.Start());
-        world.Wait(LongWait);
+        world.GetReplicas(shards[1])[0].StopAndWait();
+        world.Faults.Pause(replica, agent: true, server: false, LongWait);
+        primary.Kill();
+        stranger.Kill(restartAfter: 0);
+        world.Wait(FailoverTime);
+        Assert.Equal(stranger.Address, replica.Redis!.Replication.MasterHost);
+        Assert.Equal(shards[0], replica.Redis.Data!.Shard);
     });
 
     [Fact]
