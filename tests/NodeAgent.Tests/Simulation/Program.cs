@@ -30,21 +30,22 @@ internal static class Program
         }
     }
 
-    /// <summary>Removes a rule from a copy of the agent that the suite has edited, and returns whether a script fails.</summary>
+    /// <summary>Removes a rule from a copy of the agent that the suite has edited, and returns whether that makes a script fail.</summary>
     /// <param name="argument">The name of the rule, optionally followed by a colon and part of the name of the script to try first.</param>
     private static bool IsNeeded(string argument)
     {
         var (rule, hint) = (argument.Split(':')[0], argument.Split(':')[^1]);
-        AppContext.SetData("RemovedRule", rule);
         var failed = typeof(Script).Assembly.GetExportedTypes().Where(type => type.Namespace == typeof(Script).Namespace)
             .SelectMany(type => type.GetMethods()).Where(method => method.IsDefined(typeof(FactAttribute)))
-            .OrderByDescending(method => method.Name.Contains(hint, StringComparison.Ordinal)).FirstOrDefault(Fails);
+            .OrderByDescending(method => method.Name.Contains(hint, StringComparison.Ordinal))
+            .FirstOrDefault(method => Fails(method, rule) && !Fails(method, removedRule: null));
         Console.WriteLine($"{rule}: {failed?.Name ?? "NOT DETECTED"}");
         return failed is not null;
     }
 
-    private static bool Fails(MethodInfo script)
+    private static bool Fails(MethodInfo script, string? removedRule)
     {
+        AppContext.SetData("RemovedRule", removedRule);
         try
         {
             script.CreateDelegate<Action>(Activator.CreateInstance(script.DeclaringType!))();

@@ -60,7 +60,7 @@ public sealed class RestartScripts
         var shards = Enumerable.Range(0, 3).OrderBy(shard => world.GetPrimary(shard).Address, StringComparer.Ordinal).ToList();
         var (primary, stranger, replica) = (world.GetPrimary(shards[0]), world.GetPrimary(shards[1]), world.GetReplicas(shards[0])[0]);
         world.Quiesce();
-        world.GetReplicas(shards[1])[0].StopAndWait();
+        world.Faults.Pause(world.GetReplicas(shards[1])[0], agent: true, server: false, LongWait);
         world.Faults.Pause(replica, agent: true, server: false, LongWait);
         primary.Kill();
         stranger.Kill(restartAfter: 0);
