@@ -111,9 +111,7 @@ internal sealed class NodeHost : INodeHost
 
     public string CreateId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
 
-    public async Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken = default) =>
-        await Task.Delay(Deadline.Clamp(delay), cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken = default) => _core.DelayAsync(delay, cancellationToken);
 
     public Task<ServerExit> RunServerAsync(IReadOnlyList<string> settings) => _server.RunAsync(Address, settings);
 
@@ -159,7 +157,7 @@ internal sealed class NodeHost : INodeHost
     {
         while (true)
         {
-            await Task.Delay(AddressInterval);
+            await DelayAsync(AddressInterval);
             if ((_identity.Address is null || !OwnAddress.IsLocal(_identity.Address))
                 && await OwnAddress.FindAsync(Address.Name, []) is { } address && !address.Equals(_identity.Address))
             {

@@ -22,7 +22,8 @@ internal sealed class Deadline(TimeSpan timeout)
         if (!task.IsCompleted)
         {
             using var timer = new CancellationTokenSource();
-            _ = await Task.WhenAny(task, Task.Delay(Clamp(timeout), timer.Token));
+            var delay = (SynchronizationContext.Current as EventLoop)?.DelayAsync(timeout, timer.Token);
+            _ = await Task.WhenAny(task, delay ?? Task.Delay(Clamp(timeout), timer.Token));
 #pragma warning disable MA0042, CA1849 // CancelAsync would wake another thread only to remove the timer.
             timer.Cancel();
 #pragma warning restore MA0042, CA1849

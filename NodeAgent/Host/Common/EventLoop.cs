@@ -8,6 +8,9 @@ internal sealed class EventLoop : SynchronizationContext
 {
     private readonly Queue<(SendOrPostCallback Callback, object? State)> _queue = new();
 
+    /// <summary>The delays, by the time at which they end. The system's timers would wake two more threads for each one.</summary>
+    private readonly PriorityQueue<TaskCompletionSource, long> _delays = new();
+
     public EventLoop(string name) => new Thread(Run) { Name = name, IsBackground = true }.Start();
 
     /// <summary>Lets a task continue in the background, and ends the process if it fails.</summary>
@@ -28,6 +31,20 @@ internal sealed class EventLoop : SynchronizationContext
 
     public void Post(Action action) => Post(static state => ((Action)state!)(), action);
 
+    /// <summary>Completes on the loop's thread after a time, or as soon as the token is canceled.</summary>
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        var result = new TaskCompletionSource();
+        _ = cancellationToken.UnsafeRegister(static state => ((TaskCompletionSource)state!).TrySetResult(), result);
+        lock (_queue)
+        {
+            _delays.Enqueue(result, Environment.TickCount64 + (long)Deadline.Clamp(delay).TotalMilliseconds);
+            Monitor.Pulse(_queue);
+        }
+
+        return result.Task;
+    }
+
     public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>Calls a function on the loop's thread, and returns its result.</summary>
@@ -46,16 +63,38 @@ internal sealed class EventLoop : SynchronizationContext
         SetSynchronizationContext(this);
         while (true)
         {
-            (SendOrPostCallback Callback, object? State) next;
-            lock (_queue)
-            {
-                while (!_queue.TryDequeue(out next))
-                {
-                    _ = Monitor.Wait(_queue);
-                }
-            }
+            var (callback, state) = Take();
+            callback(state);
+        }
+    }
 
-            next.Callback(next.State);
+    /// <summary>Waits for the next callback. Replies that have already arrived come before the timeouts that wait for them.</summary>
+    private (SendOrPostCallback Callback, object? State) Take()
+    {
+        lock (_queue)
+        {
+            while (true)
+            {
+                var wait = Timeout.Infinite;
+                while (wait == Timeout.Infinite && _delays.TryPeek(out var delay, out var end))
+                {
+                    if (!delay.Task.IsCompleted && end - Environment.TickCount64 is > 0 and var remaining)
+                    {
+                        wait = (int)remaining;
+                    }
+                    else
+                    {
+                        _queue.Enqueue((static state => ((TaskCompletionSource)state!).TrySetResult(), _delays.Dequeue()));
+                    }
+                }
+
+                if (_queue.TryDequeue(out var next))
+                {
+                    return next;
+                }
+
+                _ = Monitor.Wait(_queue, wait);
+            }
         }
     }
 }
