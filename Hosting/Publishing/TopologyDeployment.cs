@@ -26,7 +26,7 @@ internal sealed record TopologyDeployment(RedisTopologyResource Topology, IReadO
     private const int User = 999;
 
     /// <summary>The names of the environment variables that pass secrets to a node.</summary>
-    private const string PasswordVariable = "REDIS_PASSWORD";
+    public const string PasswordVariable = "REDIS_PASSWORD";
     public const string PeerSecretVariable = "PEER_SECRET";
 
     /// <summary>Gets the secret parameters that every node needs, keyed by environment variable name.</summary>

@@ -21,6 +21,10 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
     private const string SecretFormat = "{{range .Config.Env}}{{if eq (index (split . \"=\") 0) \"" + TopologyDeployment.PeerSecretVariable
         + "\"}}{{println .}}{{end}}{{end}}";
 
+    /// <summary>The Go template that prints a container's service, followed by the variable that holds the password.</summary>
+    private const string PasswordFormat = "{{index .Config.Labels \"com.docker.compose.service\"}} {{range .Config.Env}}"
+        + "{{if eq (index (split . \"=\") 0) \"" + TopologyDeployment.PasswordVariable + "\"}}{{.}}{{end}}{{end}}";
+
     public string Name => name;
 
     private string Engine => tools.Engine.Command;
@@ -67,6 +71,16 @@ internal sealed class ComposeProject(DeploymentTools tools, string[] compose, st
             ? []
             : await tools.RunAsync([Engine, "inspect", "--format", SecretFormat, .. ids]).ConfigureAwait(false);
         return lines is [var first, ..] ? first.Split('=', 2)[^1] : null;
+    }
+
+    /// <summary>Returns the services of the containers that have a password other than the specified one.</summary>
+    public async Task<string[]> FindOtherPasswordsAsync(IEnumerable<ComposeContainer> containers, string password)
+    {
+        string[] ids = [.. containers.Select(container => container.Id)];
+        var lines = ids.Length == 0
+            ? []
+            : await tools.RunAsync([Engine, "inspect", "--format", PasswordFormat, .. ids]).ConfigureAwait(false);
+        return [.. lines.Where(line => line.Split('=', 2) is [_, var deployed] && deployed != password).Select(line => line.Split(' ')[0])];
     }
 
     /// <summary>Runs a command in the container of a service.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeAgent.Core.Settings;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Compose;
 using RedisTopologies.Hosting.Publishing.Deployment.Ownership;
@@ -43,7 +44,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
                 }
 
                 var folder = context.GetDirectory(Name);
-                var name = FindProjectName(Path.Combine(folder, ComposeWriter.EnvFile)) ?? context.Names.Application;
+                var name = FindVariable(folder, ComposeWriter.ProjectVariable) ?? context.Names.Application;
                 return new ComposeTarget(context, new ComposeProject(context.Tools, command, name.ToLowerInvariant(), folder));
             }
         }
@@ -101,8 +102,12 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             }
         }
 
+        var (beforeApps, afterApps) = await FindDeferredNodesAsync(application, [.. containers.Where(one => healthy.Contains(one.Service))])
+            .ConfigureAwait(false);
+
         // Start all missing and unhealthy nodes together, because a topology can't form until all its nodes are up.
         await UpdateNodesAsync("Starting", [.. nodes.Where(node => !healthy.Contains(node))], nodes).ConfigureAwait(false);
+        healthy.ExceptWith([.. beforeApps, .. afterApps]);
         foreach (var batch in application.Topologies.SelectMany(topology => topology.Nodes.Where(healthy.Contains).Index())
             .GroupBy(node => node.Index, node => node.Item))
         {
@@ -114,6 +119,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             await ResizeProgress.WaitAsync(Context, topology, project.ExecuteAsync).ConfigureAwait(false);
         }
 
+        await UpdateNodesAsync("Updating", beforeApps, nodes).ConfigureAwait(false);
         if (apps.Length > 0)
         {
             await Context.ReportAsync($"Starting {string.Join(", ", apps)}", async () =>
@@ -125,6 +131,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
             }).ConfigureAwait(false);
         }
 
+        await UpdateNodesAsync("Updating", afterApps, nodes).ConfigureAwait(false);
         string[] services = [.. nodes, .. apps, .. nodes.Length == 0 ? [] : (string[])[ComposeRuntime.Name]];
         var orphans = containers.Where(container => !services.Contains(container.Service))
             .ToLookup(container => application.Topologies.Any(topology => IsRemovedNode(container, topology)));
@@ -147,11 +154,46 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
         WarnAboutOrphans(await FindRemovableAsync().ConfigureAwait(false));
     }
 
-    /// <summary>Returns the project name that Compose would use. The environment variable takes precedence over the .env file.</summary>
-    private static string? FindProjectName(string path) =>
-        Environment.GetEnvironmentVariable(ComposeWriter.ProjectVariable) is { Length: > 0 } name ? name
-        : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).GetValue(ComposeWriter.ProjectVariable)
-        : null;
+    /// <summary>Returns the value that Compose would use. An environment variable takes precedence over the .env file.</summary>
+    private static string? FindVariable(string folder, string variable)
+    {
+        var path = Path.Combine(folder, ComposeWriter.EnvFile);
+        return Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? value
+            : File.Exists(path) ? new VariableFile(File.ReadAllText(path), hasQuotes: true).GetValue(variable)
+            : null;
+    }
+
+    /// <summary>
+    /// Chooses the nodes to update just before and after the apps. A topology accepts both passwords while some of its nodes have the new
+    /// one, and revokes the old one soon after all have it. A Raft node accepts only one password, so no order helps.
+    /// </summary>
+    private async Task<(string[] BeforeApps, string[] AfterApps)> FindDeferredNodesAsync(
+        PublishedApplication application, ComposeContainer[] healthy)
+    {
+        var (before, after) = (new List<string>(), new List<string>());
+        foreach (var topology in application.Topologies.Where(one => one.Groups[0].Settings.Kind != NodeKind.Raft))
+        {
+            if (topology.Topology.PasswordParameter is not { } parameter
+                || FindVariable(Folder, PublishedApplication.GetVariableName(parameter.Name)) is not { } password)
+            {
+                continue;
+            }
+
+            var old = await project.FindOtherPasswordsAsync(healthy.Where(one => topology.Nodes.Contains(one.Service)), password)
+                .ConfigureAwait(false);
+            if (topology.Nodes.Count == 1)
+            {
+                before.AddRange(old);
+            }
+            else
+            {
+                // A group's first node can't wait, because it announces the size or Compose updates it as a dependency of the apps.
+                after.AddRange(topology.Groups.SelectMany(group => group.Nodes.Skip(1)).Where(old.Contains).TakeLast(1));
+            }
+        }
+
+        return ([.. before], [.. after]);
+    }
 
     /// <summary>
     /// Starts or updates the runtime service. Then stops each topology that has outdated nodes, and returns the nodes of those topologies.

@@ -48,6 +48,33 @@ public sealed class ComposeDeploymentTests : DeploymentTest
         Assert.DoesNotContain("aren't part of the application", Run.Log, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("New", "New", "cache-1 single-1 group-1|cache-2 group-2|cache-3 group-3|app")]
+    [InlineData("Old", "Old", "cache-1 group-1|cache-2 group-2|group-3|single-1|app|cache-3")]
+    [InlineData("Old", "New", "cache-1 group-1|cache-3 group-2|group-3|single-1|app|cache-2")]
+    public async Task A_node_keeps_the_old_password_until_the_apps_have_the_new_one(string deployed, string ofLastNode, string expected)
+    {
+        Application = builder =>
+        {
+            var cache = builder.AddRedisReplication("cache", replicas: 2);
+            builder.AddContainer("app", "app").WithReference(cache).WaitFor(cache);
+            builder.AddRedisServer("single");
+            builder.AddRedisRaft("group");
+        };
+        string[] settings =
+            [Compose, "--Parameters:cache-password=New", "--Parameters:single-password=New", "--Parameters:group-password=New"];
+        Assert.Empty(await DeployAsync(settings));
+        const string Query = "\"REDIS_PASSWORD\"}}{{.}}{{end}}{{end}} id-";
+        Tools.Replies[$"{Query}cache-1"] = FakeTools.Success(
+            $"cache-1 REDIS_PASSWORD={deployed}\ncache-2 REDIS_PASSWORD={deployed}\ncache-3 REDIS_PASSWORD={ofLastNode}");
+        Tools.Replies[$"{Query}single-1"] = FakeTools.Success($"single-1 REDIS_PASSWORD={deployed}");
+        Tools.Replies[$"{Query}group-1"] = FakeTools.Success($"group-3 REDIS_PASSWORD={deployed}");
+
+        Assert.Empty(await DeployAsync(settings));
+
+        Assert.Equal([FakeTools.Runtime, .. expected.Split('|')], Tools.Started);
+    }
+
     [Fact]
     public async Task An_upgrade_that_would_remove_an_outdated_node_changes_no_container()
     {

@@ -91,7 +91,8 @@ internal sealed class FakeTools : ProcessRunner, IResourceContainerImageManager
             case ["kubectl", _, "get", "configmaps", .. var names]:
                 return Success(string.Join('\n', names.Where(Owners.ContainsKey).Select(name => $"{name}   {Owners[name]}")));
             case ["docker" or "podman", "inspect", ..]
-                when line.Contains("working_dir", StringComparison.Ordinal) || line.Contains("PEER_SECRET", StringComparison.Ordinal):
+                when line.Contains("working_dir", StringComparison.Ordinal) || line.Contains("PEER_SECRET", StringComparison.Ordinal)
+                    || line.Contains("REDIS_PASSWORD", StringComparison.Ordinal):
                 break;
             case ["docker" or "podman", "inspect", ..]:
                 return Success(string.Join(
