@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using NodeAgent.Core.Settings;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Application;
@@ -144,6 +145,15 @@ internal sealed partial class KubernetesTarget(DeploymentContext context, string
             {
                 sets.AddRange(topology.Groups.Select(group => $"statefulset/{group.Name}"));
                 pods.AddRange(outdated);
+            }
+
+            // Outdated nodes haven't used the runtime image. Only a Raft group stays available if its first new pod can't start.
+            if (outdated.Length > 0 && topology.Groups[0].Settings.Kind != NodeKind.Raft)
+            {
+                var name = topology.Topology.Name;
+                await Context.ReportAsync(
+                    $"Checking the runtime image of {name}",
+                    () => new RuntimeImageCheck(Context, this).RunAsync(topology, application.Workloads[name])).ConfigureAwait(false);
             }
         }
 

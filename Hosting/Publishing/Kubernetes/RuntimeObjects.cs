@@ -7,13 +7,17 @@ namespace RedisTopologies.Hosting.Publishing.Kubernetes;
 /// <summary>Gives a node's pod the launcher, the agent and the .NET runtime that the agent needs.</summary>
 internal static class RuntimeObjects
 {
-    private const string Name = "runtime";
+    public const string Name = "runtime";
 
     /// <summary>
     /// The maximum length of a part of the agent. A client-side <c>kubectl apply</c> copies each object to an annotation, which holds
     /// 256 KiB.
     /// </summary>
     private const int MaxPartLength = 240_000;
+
+    /// <summary>The requests of the pod that tries the image.</summary>
+    private const string TrialCpu = "10m";
+    private const string TrialMemory = "128Mi";
 
     public static void AddTo(NodeWorkload workload, PublicationLog log)
     {
@@ -35,6 +39,26 @@ internal static class RuntimeObjects
         };
         MountEmptyDirectory(workload.Pod, container, Name, NodeRuntime.Directory);
         workload.Pod.InitContainers = [container];
+    }
+
+    /// <summary>Creates a pod that pulls the runtime image as a node does, runs its shell with the same restrictions, and exits.</summary>
+    public static V1PodSpec CreateTrialPod(NodeGroup group, WorkloadOptions options)
+    {
+        var pod = CreatePod(options);
+        Restrict(pod, group.User);
+        pod.RestartPolicy = "Never";
+
+        // The pod must fit next to the running nodes. It has limits only if they do, as a ResourceQuota may require.
+        var sizes = new WorkloadOptions { CpuLimit = options.CpuLimit, MemoryLimit = options.MemoryLimit is null ? null : TrialMemory };
+        pod.Containers.Add(new()
+        {
+            Name = Name,
+            Image = options.RuntimeImage ?? NodeRuntime.DefaultImage,
+            Command = ["/bin/sh", "-c", "true"],
+            Resources = CreateResources(sizes, TrialCpu, TrialMemory),
+            SecurityContext = CreateRestrictedContext(),
+        });
+        return pod;
     }
 
     public static V1VolumeMount CreateMount() => new() { Name = Name, MountPath = NodeRuntime.Directory, ReadOnlyProperty = true };

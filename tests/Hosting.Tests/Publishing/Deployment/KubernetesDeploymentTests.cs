@@ -56,6 +56,7 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
     {
         Application = builder => builder.AddRedisSentinel("cache");
         Tools.Replies["protocol!=1"] = FakeTools.Success("pod/cache-1\npod/cache-sentinel-2");
+        Tools.Replies["terminated.reason"] = FakeTools.Success("Completed");
 
         Assert.Empty(await DeployAsync(Kubernetes));
 
@@ -68,6 +69,30 @@ public sealed class KubernetesDeploymentTests : DeploymentTest
             ],
             Tools.Commands.SkipWhile(command => !command.Contains(" apply ", StringComparison.Ordinal)).Take(4)
                 .Select(command => command.Split(' ', 3)[2]));
+    }
+
+    [Theory]
+    [InlineData(" run runtime-check", 1, "denied by policy", "denied by policy")]
+    [InlineData("terminated.reason", 0, "ImagePullBackOff", "ImagePullBackOff")]
+    [InlineData("terminated.reason", 0, "", "The pod didn't finish within 00:00:10")]
+    public async Task Outdated_nodes_keep_running_if_the_runtime_image_does_not_run(string command, int code, string reply, string expected)
+    {
+        Tools.Replies["protocol!=1"] = FakeTools.Success("pod/cache-1");
+        Tools.Replies[command] = new(code, reply, string.Empty);
+
+        var error = await DeployAsync(
+            Kubernetes,
+            "--Deployment:Timeout=00:00:10",
+            "--Workloads:Defaults:RuntimeImage=registry.example/runtime:10.0",
+            "--Workloads:Defaults:ImagePullSecrets:0=login");
+
+        AssertContains("a test pod couldn't run registry.example/runtime:10.0", error);
+        AssertContains(expected, error);
+        var run = Assert.Single(Tools.Commands, line => line.Contains(" run ", StringComparison.Ordinal));
+        AssertContains("\"imagePullSecrets\":[{\"name\":\"login\"}]", run);
+        AssertContains("\"runAsUser\":999", run);
+        AssertContains(code == 0 ? "delete pod/runtime-check-" : run, Tools.Commands.Last());
+        Assert.DoesNotContain(Tools.Commands, line => line.Split(' ') is [_, _, "scale" or "apply", ..]);
     }
 
     [Fact]
