@@ -39,6 +39,9 @@ internal static class SettingConflicts
         ("port", _) => "Apps and other nodes connect to the standard port. Remove the setting.",
         ("tls-port", var port) when port != "0" || node.UsesTls || node.PeerTlsPort != 0 =>
             "Apps and other nodes connect to the standard ports. Remove the setting, and call WithTls() if you need TLS.",
+        ("tls-auth-clients", "yes") when node.UsesTls => "Apps connect without a client certificate. Remove the setting.",
+        ("tls-replication" or "tls-cluster", "no") when node.UsesTls && node.Kind != NodeKind.Standalone =>
+            "With WithTls(), the nodes must use TLS to connect to each other. Remove the setting.",
         ("daemonize", not "no") or ("supervised", not ("no" or "auto")) =>
             "The node's agent supervises the server, which must stay in the foreground. Remove the setting.",
         ("dir", not "/data/") => "The node's volume is mounted at /data. Remove the setting.",

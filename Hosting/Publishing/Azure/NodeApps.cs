@@ -15,6 +15,21 @@ internal static class NodeApps
     /// </summary>
     public const int AgentParts = 10;
 
+    /// <summary>The number of copies of the agent that fit in an expanded template, which Azure limits to 4 MB.</summary>
+    private const int MaxNodes = 7;
+
+    /// <summary>Logs a warning if Azure might reject the topology's template because of its size.</summary>
+    public static void CheckSize(TopologyDeployment topology, PublicationLog log)
+    {
+        if (topology.Nodes.Count > MaxNodes)
+        {
+            log.Warn(
+                topology.Topology.Name,
+                $"Azure might reject the template for {topology.Nodes.Count} nodes, because each node adds about 0.5 MB and the limit is "
+                + $"4 MB. If it does, use at most {MaxNodes} nodes, including sentinels, or deploy to Kubernetes or Azure Managed Redis.");
+        }
+    }
+
     /// <summary>Returns the name of the container app secret for an environment variable. Secret names must be lowercase.</summary>
     public static string GetSecretName(string variable) => variable.ToLowerInvariant().Replace('_', '-');
 

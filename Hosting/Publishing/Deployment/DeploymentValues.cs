@@ -33,7 +33,7 @@ internal sealed class DeploymentValues(
 
     /// <summary>
     /// Throws if a deployed topology or app has a generated secret that isn't available locally. Continuing would replace the deployed
-    /// secret with a new one. A node secret that isn't in its file is read from the deployed nodes instead, except for a Raft group's.
+    /// secret with a new one. A node secret that isn't available is read from the deployed nodes instead, except for a Raft group's.
     /// </summary>
     public async Task RequireKnownSecretsAsync()
     {
@@ -41,7 +41,7 @@ internal sealed class DeploymentValues(
         {
             var topology = deployment.Topology;
             var nodeSecret = topology.Publication!.NodeSecret;
-            if (topology.PeerSecret is null && string.IsNullOrEmpty(Read(GetPath(nodeSecret)).GetValue(GetVariableName(nodeSecret)))
+            if (topology.PeerSecret is null && !IsConfigured(nodeSecret)
                 && await target.ReadNodeSecretAsync(deployment).ConfigureAwait(false) is { } deployed)
             {
                 context.Configuration[GetKey(nodeSecret)] = deployed;

@@ -20,6 +20,18 @@ public sealed class AzureResourceTests : IDisposable
         _azure.Dispose();
     }
 
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(9, true)]
+    public async Task A_template_that_might_be_too_large_gets_a_warning(int nodes, bool warns)
+    {
+        using var app = new PublishedApp();
+
+        await app.PublishAsync("manifest", builder => builder.AddRedisRaft("raft", nodes).WithImage("raftnode", "1.0"));
+
+        Assert.Equal(warns, app.Log.Contains("Azure might reject the template", StringComparison.Ordinal));
+    }
+
     [Fact]
     [Trait("Duration", "Long")]
     public async Task A_raft_group_and_its_app_get_a_built_image_the_dashboard_and_shared_keys()

@@ -46,6 +46,18 @@ public sealed class SettingConflictTests
     public void A_harmless_setting_is_published(RedisMode mode, string key, string value) =>
         Assert.Null(Record.Exception(() => Complete(Add(mode).WithRedisConfiguration(key, value))));
 
+    [Theory]
+    [InlineData(RedisMode.MasterReplica, "tls-auth-clients", "yes", true)]
+    [InlineData(RedisMode.MasterReplica, "tls-auth-clients", "optional", false)]
+    [InlineData(RedisMode.Sentinel, "tls-replication", "no", true)]
+    [InlineData(RedisMode.Cluster, "tls-cluster", "No", true)]
+    public void With_TLS_a_setting_that_prevents_connections_is_rejected(RedisMode mode, string key, string value, bool isRejected)
+    {
+        var error = Record.Exception(() => Complete(Add(mode).WithTls().WithRedisConfiguration(key, value)));
+
+        Assert.Equal(isRejected ? $"cache can't be published with the setting '{key}'" : null, error?.Message.Split('.')[0]);
+    }
+
     [Fact]
     public void RaftNode_needs_the_commands_of_its_agent()
     {

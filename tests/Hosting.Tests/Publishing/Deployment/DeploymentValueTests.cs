@@ -81,6 +81,19 @@ public sealed class DeploymentValueTests : DeploymentTest
     }
 
     [Fact]
+    public async Task A_configured_node_secret_overrides_the_deployed_one()
+    {
+        Assert.Empty(await DeployAsync(Compose));
+        Run.DeleteState();
+        File.Delete(EnvFile);
+        Tools.Replies["\"PEER_SECRET\"}}"] = FakeTools.Success("PEER_SECRET=Deployed");
+
+        Assert.Empty(await DeployAsync(Compose, "--Parameters:cache-password=Shared", "--Parameters:cache-node-secret=Configured"));
+
+        AssertContains("\nCACHE_NODE_SECRET=Configured\n", await File.ReadAllTextAsync(EnvFile));
+    }
+
+    [Fact]
     public async Task In_Aspires_Compose_environment_the_node_secret_is_read_from_the_nodes()
     {
         RedisTopologyResource? topology = null;
