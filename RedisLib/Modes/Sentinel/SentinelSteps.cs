@@ -8,7 +8,7 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
     /// <summary>The name that a muted sentinel uses in place of SLAVEOF. Servers reject the transaction that contains it.</summary>
     private const string MutedCommand = "MUTED-SLAVEOF";
 
-    /// <summary>Gets the down-after-milliseconds value for a planned failover. It matches the value in monitoring.sh.</summary>
+    /// <summary>Gets the down-after-milliseconds value for a planned failover.</summary>
     public long HandoverMilliseconds => (long)(specification.DownAfter + AdministeredNodes.FailoverTimeout).TotalMilliseconds;
 
     public Task<SentinelReport[]> ReadAsync(CancellationToken cancellationToken) =>
