@@ -149,7 +149,8 @@ internal sealed class Candidacy(Shard shard)
 
         await Rules.PromoteAsync(replies, isForced);
         var lastWrite = copy.IsLive && copy.Shard == id ? copy.Position : (Position?)null;
-        if (await shard.PollAsync() is not { IsMaster: true } server || !await Rules.RefreshAsync() || shard.Ballots[id].Epoch > epoch)
+        if (await shard.PollAsync() is not { IsMaster: true } server || !await Rules.RefreshAsync() || Rules.IsReplica
+            || shard.Ballots[id].Epoch > epoch)
         {
             return await WithdrawAsync();
         }

@@ -40,6 +40,9 @@ internal abstract class ShardRules(Node node)
     /// <inheritdoc cref="CopyStatus.ServerId"/>
     public virtual string? ServerId => null;
 
+    /// <summary>Gets a value indicating whether the topology regards the server as a replica, even if it reports being a master.</summary>
+    public virtual bool IsReplica => false;
+
     /// <summary>Gets the commands that turn a former primary into a replica without a master.</summary>
     public virtual RedisCommand[] DemotionCommands => [ReplicaOf(Nowhere)];
 

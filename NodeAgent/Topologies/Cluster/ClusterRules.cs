@@ -56,6 +56,9 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override string? ServerId => Myself?.Id;
 
+    /// <summary>Gets the cluster's view. A replica that starts without its master's address reports being a master.</summary>
+    public override bool IsReplica => Myself?.MasterId is not null;
+
     /// <summary>Gets no commands, because a master becomes a replica only when it learns that its slots have a new owner.</summary>
     public override RedisCommand[] DemotionCommands => [];
 

@@ -174,7 +174,7 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
 
     private void StartIfWanted(int delay) => Scheduler.After(delay, () =>
     {
-        if (IsWanted)
+        if (IsWanted && world.IsMember(this))
         {
             Start();
         }

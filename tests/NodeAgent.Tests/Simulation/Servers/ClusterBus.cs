@@ -77,15 +77,23 @@ internal sealed partial class ClusterBus(RedisServer server)
         return null;
     }
 
-    private bool Save() =>
-        server.Node.Disk.Save(FilePath, new ClusterFile([.. _peers.Select(peer => peer.Entry)], _currentEpoch, _lastVoteEpoch)) is not null;
+    private bool Save()
+    {
+        var content = new ClusterFile([.. _peers.Select(peer => peer.Entry)], _currentEpoch, _lastVoteEpoch);
+
+        // Redis 7.0 overwrites the file, which needs no free space.
+        var file = World.Options.IsRedis7 ? server.Node.Disk.Find(FilePath) : null;
+        file?.Write(content);
+        file?.Flush();
+        return (file ?? server.Node.Disk.Save(FilePath, content)) is not null;
+    }
 
     private void Update(ClusterPeer peer, ClusterEntry entry) => (peer.Entry, _isUnsaved) = (entry, true);
 
     /// <summary>Saves any changes and updates the state, as Redis does at the end of each iteration of its event loop.</summary>
     private void Commit()
     {
-        if (_isUnsaved && !Save() && !World.Options.IsRedis7)
+        if (_isUnsaved && !Save())
         {
             server.Crash("Fatal: can't update cluster config file.");
         }
