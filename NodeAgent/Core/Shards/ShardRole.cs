@@ -6,16 +6,10 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Runs a Redis data node, which alternates between being a standby and being its shard's primary.</summary>
 internal class ShardRole : Role
 {
-    /// <summary>How long a stopping node waits to learn whether its primary is stopping too.</summary>
-    public static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
-
     /// <summary>How long a stopping primary waits before it chooses a successor, in case that node is about to stop too.</summary>
     private static readonly TimeSpan SignalSkew = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan LoadingInterval = TimeSpan.FromMilliseconds(50);
-
-    /// <summary>The directory that keeps files that the server couldn't read.</summary>
-    private const string DamagedDirectory = "damaged";
 
     private readonly Node _node;
     private readonly Standby _standby;
@@ -54,7 +48,7 @@ internal class ShardRole : Role
 
         if (_node.IsServerRunning && _node.HasLoaded && !_node.IsRemoved)
         {
-            await LingerAsync();
+            await ReplicaStop.LingerAsync(Shard);
         }
     }
 
@@ -74,7 +68,7 @@ internal class ShardRole : Role
             await _node.Peers.AskAsync(Shard.Rules.Members, notice);
         }
 
-        return wasLoading && Persistence.IsDamaged(exit) && await DiscardDamagedFilesAsync();
+        return wasLoading && Persistence.IsDamaged(exit) && await DamagedFiles.SetAsideAsync(Shard);
     }
 
     public override async Task<NodeStatus> HandleAsync(Request request, NodeStatus status)
@@ -267,53 +261,5 @@ internal class ShardRole : Role
         }
 
         return null;
-    }
-
-    /// <summary>Keeps replicating while the primary is stopping too, and records whether this copy has all of its writes.</summary>
-    private async Task LingerAsync()
-    {
-        var start = _node.Now;
-        while (Shard.Copy is { IsLive: true, Shard: { } id } copy && copy.Source != _node.Name && Shard.Ballots[id].Primary is { } name
-            && name != _node.Name && _node.IsServerRunning)
-        {
-            var primary = await _node.Peers.AskAsync(name, _node.CreateRequest());
-            await Shard.PollAsync();
-            if (primary?.Copy is not ({ State: CopyState.Primary or CopyState.Candidate } or { Successor: not null })
-                || (primary.Copy.Term is { IsPaused: true } term && copy.Position >= term.LastWrite))
-            {
-                break;
-            }
-
-            if (_node.Now - start > (primary.IsStopping ? Node.HandoverTimeout - Node.ReplyTimeout : Linger))
-            {
-                Shard.Ballots.LeftEarly = true;
-                await Shard.Ballots.SaveAsync();
-                break;
-            }
-
-            await _node.DelayAsync(LoadingInterval);
-        }
-    }
-
-    /// <summary>Waits until another node is the primary, and then moves the files away so that the server can copy that node.</summary>
-    private async Task<bool> DiscardDamagedFilesAsync()
-    {
-        Shard.Problem = "the server can't read its files, and no other node is the primary. Repair them with redis-check-aof or "
-            + "redis-check-rdb, and restart the node.";
-        _node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
-        while (!_node.IsStopping)
-        {
-            var changed = _node.Changed.Next;
-            var replies = await _node.Peers.AskAsync(_node.Servers, _node.CreateRequest());
-            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == (Shard.Copy.Shard ?? ShardRules.OnlyShard)) is { } primary)
-            {
-                _node.Host.Log($"moving the files to the directory '{DamagedDirectory}', and copying the data from {primary.Name}");
-                return await Shard.Copy.ForgetAsync() && await Shard.Persistence.SetAsideAsync(DamagedDirectory);
-            }
-
-            await _node.Changed.WaitAsync(changed, Node.IdleInterval);
-        }
-
-        return false;
     }
 }

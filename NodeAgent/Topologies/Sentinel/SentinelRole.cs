@@ -48,7 +48,7 @@ internal sealed class SentinelRole : Role
         TimeSpan? end = null;
         while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end))
         {
-            end ??= _node.IsStopping ? _node.Now + ShardRole.Linger : null;
+            end ??= _node.IsStopping ? _node.Now + ReplicaStop.Linger : null;
             var changed = _node.Changed.Next;
             var term = _voter.LiveTerms.FirstOrDefault();
             var problem = await _monitor.ReconcileAsync(term, _voter.Lease);

@@ -1,0 +1,33 @@
+using NodeAgent.Core.Nodes;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Handles data files that the server can't read.</summary>
+internal static class DamagedFiles
+{
+    private const string DirectoryName = "damaged";
+
+    /// <summary>Waits until another node is the primary, and then moves the files away so that the server can copy that node.</summary>
+    /// <returns>Whether the files were moved.</returns>
+    public static async Task<bool> SetAsideAsync(Shard shard)
+    {
+        var node = shard.Node;
+        shard.Problem = "the server can't read its files, and no other node is the primary. Repair them with redis-check-aof or "
+            + "redis-check-rdb, and restart the node.";
+        node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
+        while (!node.IsStopping)
+        {
+            var changed = node.Changed.Next;
+            var replies = await node.Peers.AskAsync(node.Servers, node.CreateRequest());
+            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == (shard.Copy.Shard ?? ShardRules.OnlyShard)) is { } primary)
+            {
+                node.Host.Log($"moving the files to the directory '{DirectoryName}', and copying the data from {primary.Name}");
+                return await shard.Copy.ForgetAsync() && await shard.Persistence.SetAsideAsync(DirectoryName);
+            }
+
+            await node.Changed.WaitAsync(changed, Node.IdleInterval);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,40 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
+
+namespace NodeAgent.Core.Shards;
+
+/// <summary>Delays the stop of a replica, so that a stop of all nodes leaves several complete copies.</summary>
+internal static class ReplicaStop
+{
+    /// <summary>How long a stopping node waits to learn whether its primary is stopping too.</summary>
+    public static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Keeps replicating while the primary is stopping too, and records whether this copy has all of its writes.</summary>
+    public static async Task LingerAsync(Shard shard)
+    {
+        var node = shard.Node;
+        var start = node.Now;
+        while (shard.Copy is { IsLive: true, Shard: { } id } copy && copy.Source != node.Name && shard.Ballots[id].Primary is { } name
+            && name != node.Name && node.IsServerRunning)
+        {
+            var primary = await node.Peers.AskAsync(name, node.CreateRequest());
+            await shard.PollAsync();
+            if (primary?.Copy is not ({ State: CopyState.Primary or CopyState.Candidate } or { Successor: not null })
+                || (primary.Copy.Term is { IsPaused: true } term && copy.Position >= term.LastWrite))
+            {
+                break;
+            }
+
+            if (node.Now - start > (primary.IsStopping ? Node.HandoverTimeout - Node.ReplyTimeout : Linger))
+            {
+                shard.Ballots.LeftEarly = true;
+                await shard.Ballots.SaveAsync();
+                break;
+            }
+
+            await node.DelayAsync(PollInterval);
+        }
+    }
+}
