@@ -37,8 +37,7 @@ internal class ReplicaSetRole(Node node, ShardRules rules) : ShardRole(node, rul
             {
                 null => $"waiting for {name} to respond",
                 { Copy: { IsLinked: false, Term: null, Source: { } source } } when term is null && !_node.Servers.Contains(source) =>
-                    $"the primary, {source}, stopped before it could fail over. Restore the previous size, or accept the loss of its "
-                    + $"latest writes and run '{_node.Settings.Launcher} promote' on a replica.",
+                    await DescribeRemovedPrimaryAsync(source),
                 { IsReady: true, Copy: { IsLinked: true } or { Term: not null } } one =>
                     one.Copy.Source == term?.Primary ? null : $"waiting for {one.Copy.Source} to fail over",
                 _ => $"waiting for {name} to synchronize",
@@ -51,4 +50,10 @@ internal class ReplicaSetRole(Node node, ShardRules rules) : ShardRole(node, rul
 
         return (null, term);
     }
+
+    private async Task<string> DescribeRemovedPrimaryAsync(string name) =>
+        name == _node.Name || await _node.Peers.AskAsync(name, _node.CreateRequest()) is not null
+            ? $"waiting for {name} to fail over"
+            : $"the primary, {name}, stopped before it could fail over. Restore the previous size, or accept the loss of its latest "
+                + $"writes and run '{_node.Settings.Launcher} promote' on a replica.";
 }
