@@ -63,6 +63,9 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the node stopped while its primary was accepting writes.</summary>
     public bool LeftEarly { get; init; }
 
+    /// <summary>Gets the number of data nodes that the topology had when this node last knew its primary.</summary>
+    public int ServerCount { get; init; }
+
     /// <summary>Gets a value indicating whether the node is outside the topology's size.</summary>
     public bool IsSurplus { get; init; }
 

@@ -6,8 +6,8 @@ namespace NodeAgent.Core.Shards;
 
 /// <summary>Represents the file <c>ballots-v1</c>, which holds a node's promises and the facts that must survive its restart.</summary>
 /// <remarks>
-/// The lines are <c>shard ID</c>, <c>left-early</c>, <c>absent NODE...</c>, and one <c>ballot ID EPOCH PRIMARY NODE:EPOCH:OFFSET...</c>
-/// for each shard.
+/// The lines are <c>shard ID</c>, <c>servers COUNT</c>, <c>left-early</c>, <c>absent NODE...</c>, and one
+/// <c>ballot ID EPOCH PRIMARY NODE:EPOCH:OFFSET...</c> for each shard.
 /// </remarks>
 internal sealed class BallotFile
 {
@@ -41,6 +41,9 @@ internal sealed class BallotFile
 
     /// <summary>Gets or sets the ID of the shard that the node's files belong to.</summary>
     public string? Shard { get; set => Change(ref field, value, field == value); }
+
+    /// <inheritdoc cref="CopyStatus.ServerCount"/>
+    public int ServerCount { get; set => Change(ref field, value, field == value); }
 
     /// <inheritdoc cref="CopyStatus.LeftEarly"/>
     public bool LeftEarly { get; set => Change(ref field, value, field == value); }
@@ -89,6 +92,9 @@ internal sealed class BallotFile
             case ["shard", var shard]:
                 Shard = shard;
                 break;
+            case ["servers", var count]:
+                ServerCount = int.Parse(count);
+                break;
             case ["left-early"]:
                 LeftEarly = true;
                 break;
@@ -107,6 +113,7 @@ internal sealed class BallotFile
     {
         var text = new StringBuilder()
             .Append(Shard is null ? null : $"shard {Shard}\n")
+            .Append(ServerCount == 0 ? null : $"servers {ServerCount}\n")
             .Append(LeftEarly ? "left-early\n" : null)
             .Append(Absent.Count == 0 ? null : $"absent {string.Join(' ', Absent)}\n");
         foreach (var (shard, ballot) in _ballots)

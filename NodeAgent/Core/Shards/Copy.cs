@@ -180,6 +180,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
         IsSaved = IsSaved,
         LeftEarly = ballots.LeftEarly && !IsLive,
+        ServerCount = ballots.ServerCount,
     };
 
     /// <summary>Returns whether someone has turned the AOF off while the server runs, so that its files fall behind.</summary>

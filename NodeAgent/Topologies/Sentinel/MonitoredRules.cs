@@ -33,8 +33,13 @@ internal sealed class MonitoredRules(Node node) : ShardRules(node)
 
     protected override string AnnouncedHost => Instance.Announce(_node.Host.Address, _node.Settings).Host;
 
-    public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
-        IsQuorum(name => replies.Any(reply => reply.Name == name)) ? null : "waiting for a majority of the sentinels to respond";
+    public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced)
+    {
+        // After a shrink, the remaining data nodes aren't a quorum, because a removed one may have been promoted without them.
+        var hasShrunk = !isForced && replies.Any(reply => reply.Copy?.ServerCount > Members.Count);
+        var isQuorum = IsQuorum(name => replies.Any(reply => reply.Name == name) && !(hasShrunk && Members.Contains(name)));
+        return isQuorum ? null : "waiting for a majority of the sentinels to respond";
+    }
 
     /// <summary>Disconnects the clients, as a sentinel would, so that they look for the new primary.</summary>
     public override Task AfterDemotionAsync() => _node.RunAsync(

@@ -135,6 +135,22 @@ public sealed class RestartScripts
     });
 
     [Fact]
+    public void The_nodes_that_remain_after_a_shrink_wait_for_a_removed_primary() => Run([Sentinel], world =>
+    {
+        var (shape, remaining) = (world.Shape, new[] { world.Find("cache-1")!, world.Find("cache-2")! });
+        world.Quiesce();
+        Array.ForEach(remaining, node => node.Kill());
+        world.Ledger.IsWriting = true;
+        world.Wait(LongWait);
+        Assert.Equal("cache-3", world.FindWritable()?.Name);
+        world.StopTogether(world.Nodes);
+        world.Resize(shape with { Servers = 2 });
+        Array.ForEach(remaining, node => node.Start());
+        world.AssertNotWritable();
+        world.Resize(shape);
+    });
+
+    [Fact]
     public void The_old_password_stops_working_after_a_rolling_update() => Run(AllRedis, world =>
     {
         var old = world.Password;
