@@ -6,7 +6,7 @@ namespace NodeAgent.Core.Shards;
 
 /// <summary>Represents the file <c>ballots-v1</c>, which holds a node's promises and the facts that must survive its restart.</summary>
 /// <remarks>
-/// The lines are <c>shard ID</c>, <c>servers COUNT</c>, <c>left-early</c>, <c>absent NODE...</c>, and one
+/// The lines are <c>shard ID</c>, <c>servers COUNT</c>, <c>predecessor NODE</c>, <c>left-early</c>, <c>absent NODE...</c>, and one
 /// <c>ballot ID EPOCH PRIMARY NODE:EPOCH:OFFSET...</c> for each shard.
 /// </remarks>
 internal sealed class BallotFile
@@ -44,6 +44,9 @@ internal sealed class BallotFile
 
     /// <inheritdoc cref="CopyStatus.ServerCount"/>
     public int ServerCount { get; set => Change(ref field, value, field == value); }
+
+    /// <summary>Gets or sets the primary whose data this node had when it last claimed that role as a replica.</summary>
+    public string? Predecessor { get; set => Change(ref field, value, field == value); }
 
     /// <inheritdoc cref="CopyStatus.LeftEarly"/>
     public bool LeftEarly { get; set => Change(ref field, value, field == value); }
@@ -95,6 +98,9 @@ internal sealed class BallotFile
             case ["servers", var count]:
                 ServerCount = int.Parse(count);
                 break;
+            case ["predecessor", var node]:
+                Predecessor = node;
+                break;
             case ["left-early"]:
                 LeftEarly = true;
                 break;
@@ -114,6 +120,7 @@ internal sealed class BallotFile
         var text = new StringBuilder()
             .Append(Shard is null ? null : $"shard {Shard}\n")
             .Append(ServerCount == 0 ? null : $"servers {ServerCount}\n")
+            .Append(Predecessor is null ? null : $"predecessor {Predecessor}\n")
             .Append(LeftEarly ? "left-early\n" : null)
             .Append(Absent.Count == 0 ? null : $"absent {string.Join(' ', Absent)}\n");
         foreach (var (shard, ballot) in _ballots)

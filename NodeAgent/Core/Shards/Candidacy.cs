@@ -132,6 +132,11 @@ internal sealed class Candidacy(Shard shard)
             return null;
         }
 
+        if (shard.Copy.Source is { } source && source != _node.Name)
+        {
+            shard.Ballots.Predecessor = source;
+        }
+
         // The floor keeps this node from resuming with older files, if it crashes before it has saved the data that it has now.
         var claim = (_newest with { Epoch = epoch, Primary = _node.Name })
             .Raise(shard.Copy is { IsSaved: false } copy && copy.Shard == _id ? [new(_node.Name, copy.Position)] : []);

@@ -11,15 +11,17 @@ internal static class DamagedFiles
     /// <returns>Whether the files were moved.</returns>
     public static async Task<bool> SetAsideAsync(Shard shard)
     {
-        var node = shard.Node;
+        var (node, id) = (shard.Node, shard.Copy.Shard ?? ShardRules.OnlyShard);
         shard.Problem = "the server can't read its files, and no other node is the primary. Repair them with redis-check-aof or "
             + "redis-check-rdb, and restart the node.";
         node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
         while (!node.IsStopping)
         {
             var changed = node.Changed.Next;
-            var replies = await node.Peers.AskAsync(node.Servers, node.CreateRequest());
-            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == (shard.Copy.Shard ?? ShardRules.OnlyShard)) is { } primary)
+
+            // During a resize, the primary can be outside the shape.
+            var replies = await node.Peers.AskAsync(node.Servers.Append(shard.Ballots[id].Primary).OfType<string>(), node.CreateRequest());
+            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == id) is { } primary)
             {
                 node.Host.Log($"moving the files to the directory '{DirectoryName}', and copying the data from {primary.Name}");
                 return await shard.Copy.ForgetAsync() && await shard.Persistence.SetAsideAsync(DirectoryName);

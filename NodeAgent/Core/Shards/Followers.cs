@@ -81,7 +81,7 @@ internal sealed class Followers(Shard shard)
     public IEnumerable<KeyValuePair<string, Position>> FindOwnFloor() =>
         shard.Server is { HasDiskError: true } ? [new(_node.Name, shard.Copy.Position)] : [];
 
-    /// <summary>Returns the floors for the replicas that have been missing writes for a while.</summary>
+    /// <summary>Returns the floors for the replicas that have been missing writes for a while, including inherited ones.</summary>
     public IEnumerable<KeyValuePair<string, Position>> FindFloors(Term term)
     {
         if (GetCommonFloor(term) is var common && common > shard.Ballots[term.Shard].GetFloor(Ballot.AnyNode)
@@ -97,7 +97,7 @@ internal sealed class Followers(Shard shard)
             {
                 (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
             }
-            else if (term.LastWrite > follower.Received && term.LastWrite > term.Start
+            else if (term.LastWrite > follower.Received && term.LastWrite != term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
             {
                 (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);

@@ -17,6 +17,9 @@ internal class ShardRole : Role
     private Task<string?>? _handover;
     private bool _mustYield;
 
+    /// <summary>The server's state when it was asked to shut down. It doesn't reply to the polls after that.</summary>
+    private ServerState? _finalState;
+
     public ShardRole(Node node, ShardRules rules)
     {
         _node = node;
@@ -50,13 +53,17 @@ internal class ShardRole : Role
         {
             await ReplicaStop.LingerAsync(Shard);
         }
+
+        _finalState = Shard.Server;
     }
 
     public override async Task<bool> ExitedAsync(ServerExit exit)
     {
-        var (server, wasLoading) = (Shard.Server, Shard.State == CopyState.Loading);
+        var (server, wasLoading) = (Shard.Server ?? _finalState, Shard.State == CopyState.Loading);
         (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
-        if (exit.Code == 0 && server is { HasDiskError: false, IsLoading: false })
+
+        // A server exits even if it fails to flush its AOF, but not if it fails to save its snapshot.
+        if (exit.Code == 0 && server is { IsLoading: false } && (!server.HasDiskError || Shard.Persistence.Current == StorageFormat.Rdb))
         {
             await Shard.Copy.SaveCleanExitAsync(server);
         }

@@ -86,7 +86,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override string GetShard(Copy copy, BallotFile ballots)
     {
-        _source = copy.Source;
+        _source = copy.Source is { } source && source != _node.Name ? source : ballots.Predecessor;
         _members = FindMembers();
 
         // A master without slots may have been detached from a shard, whose data and ballot are no longer its own.
@@ -182,12 +182,17 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
 
-    private List<string> FindMembers() => GetNames(one => one.Id == Myself!.Id || one.Id == Owner?.Id
-        || (one.MasterId is not null && one.MasterId == Owner?.Id) || IsReplacedSource(one));
+    /// <summary>Returns the shard's nodes. For seconds after a failover, the view can still list them under the former master.</summary>
+    private List<string> FindMembers()
+    {
+        var former = View.FirstOrDefault(IsReplacedSource);
+        return GetNames(one => one.Id == Myself!.Id || one.Id == Owner?.Id || one.Id == former?.Id
+            || (one.MasterId is { } master && (master == Owner?.Id || master == former?.Id)));
+    }
 
-    /// <summary>Returns whether a node wrote this node's data, and hasn't come back as a replica since it lost its slots.</summary>
-    private bool IsReplacedSource(ClusterNode entry) =>
-        entry is { MasterId: null, Slots.Count: 0 } && Myself is { Slots.Count: > 0 } && _source is not null && entry.HostName == _source;
+    /// <summary>Returns whether a node wrote this node's data, has lost its slots, and hasn't joined another shard.</summary>
+    private bool IsReplacedSource(ClusterNode entry) => Myself is { Slots.Count: > 0 } && _source is not null && entry.HostName == _source
+        && entry.Slots.Count == 0 && (entry.MasterId is null || entry.MasterId == Myself.Id);
 
     private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
 

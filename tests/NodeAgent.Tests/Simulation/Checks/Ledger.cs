@@ -118,6 +118,18 @@ internal sealed class Ledger(World world)
         }
     });
 
+    /// <summary>Excuses the writes of a destroyed disk that only crashed replicas have, because their records don't show them.</summary>
+    public void OnDiskLost(SimulatedNode lost)
+    {
+        var known = world.Nodes.Where(node => node != lost && (node.LastFault <= 0 || node.Redis is { Replication.HasSynchronized: true }));
+        foreach (var shard in _shards.Values.Where(shard => shard.Primary?.Node == lost))
+        {
+            FindMissing(shard, known).ForEach(write => write.Excuse = "only crashed replicas had it");
+        }
+
+        OnCopyLost();
+    }
+
     /// <summary>Returns whether these nodes have every write, apart from the last ones of a primary that has failed.</summary>
     public bool IsAllDataOn(IEnumerable<SimulatedNode> nodes) =>
         _shards.Values.All(shard => FindMissing(shard, nodes).TrueForAll(write => write.IsExposed));
@@ -163,7 +175,7 @@ internal sealed class Ledger(World world)
         var missing = shard.FindMissing(null).ToHashSet();
         foreach (var node in nodes)
         {
-            var copy = node.Redis is { HasLoaded: true } server ? server.Data : RedisStorage.ReadFiles(node);
+            var copy = node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data : RedisStorage.ReadFiles(node);
             for (; copy is not null; copy = copy.Previous)
             {
                 missing.Remove(copy);

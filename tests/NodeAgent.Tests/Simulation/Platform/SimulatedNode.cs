@@ -129,7 +129,7 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
     public void LoseDisk()
     {
         Log("loses its disk");
-        world.Ledger.OnCopyLost();
+        world.Ledger.OnDiskLost(this);
         Disk = new(Scheduler);
     }
 

@@ -51,6 +51,16 @@ public sealed class DiskScripts
         });
 
     [Fact]
+    public void A_new_primary_without_persistence_that_restarts_at_once_asks_its_predecessor() =>
+        Run([Sharded with { Durability = Durability.None }], world =>
+        {
+            var former = world.GetPrimary();
+            world.Quiesce();
+            former.RunAndWait("leave");
+            world.GetPrimary().Kill(restartAfter: 0);
+        }, seeds: 6);
+
+    [Fact]
     public void A_node_without_files_does_not_outrank_an_old_snapshot() =>
         RunLossy([Replication with { Durability = Durability.Snapshots }], world =>
         {
@@ -99,6 +109,32 @@ public sealed class DiskScripts
         world.Await(() => world.GetPrimary() == former ? "the primary hasn't changed" : null, FailoverTime, interval: 1);
         world.GetPrimary().LosePower();
     });
+
+    [Fact]
+    public void A_former_primary_that_lost_power_waits_for_a_successor_that_has_accepted_no_writes() => RunLossy([SentinelPair], world =>
+    {
+        var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Ledger.IsWriting = false;
+        world.Wait(20);
+        former.LosePower();
+        world.Wait(LongWait);
+        successor.Kill();
+        former.Start();
+        world.AssertNotWritable();
+    });
+
+    [Fact]
+    public void A_primary_with_snapshots_keeps_its_position_if_it_is_asked_while_it_shuts_down() =>
+        Run([Replication with { Durability = Durability.Snapshots, RewriteTime = 500 }], world =>
+        {
+            var (primary, replicas) = (world.GetPrimary(), world.GetReplicas());
+            world.StopTogether(replicas);
+            world.Wait(1000);
+            primary.Stop();
+            world.Await(() => primary.HasFinalSnapshot ? null : "the server isn't shutting down", FailoverTime, interval: 1);
+            replicas.ForEach(replica => replica.Start());
+            world.Wait(3000);
+        });
 
     [Fact]
     public void A_primary_with_a_full_disk_hands_over_and_is_not_ready() => Run(AllRedis, world =>

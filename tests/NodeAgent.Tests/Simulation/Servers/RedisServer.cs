@@ -18,6 +18,7 @@ internal sealed class RedisServer : Server
     private readonly List<Action> _afterLoading = [];
     private long _pauseEnd;
     private long? _shutdownDeadline;
+    private bool _isExiting;
 
     public RedisServer(SimulatedNode node, IEnumerable<string> configuration, Action<ServerExit> exited)
         : base(node, configuration, exited) =>
@@ -43,7 +44,7 @@ internal sealed class RedisServer : Server
 
     public string AnnouncedHost => Get("replica-announce-ip", Node.Address);
 
-    public bool IsPaused => Now < _pauseEnd || _shutdownDeadline is not null;
+    public bool IsPaused => Now < _pauseEnd || _shutdownDeadline is not null || _isExiting;
 
     public bool IsWritable => Replication.IsMaster && Process.IsResponsive && !IsLoading && !IsPaused && !Storage.RejectsWrites
         && Cluster?.IsHealthy != false && (RequiredReplicas == 0 || GoodReplicas >= RequiredReplicas);
@@ -170,7 +171,7 @@ internal sealed class RedisServer : Server
         {
             base.Terminate();
         }
-        else if (_shutdownDeadline is null)
+        else if (_shutdownDeadline is null && !_isExiting)
         {
             AcceptWrites();
             _shutdownDeadline = Now + (Get("shutdown-timeout", 10) * 1000);
@@ -187,7 +188,9 @@ internal sealed class RedisServer : Server
             _shutdownDeadline = null;
             if (Storage.Finish())
             {
-                base.Terminate();
+                // The last snapshot takes time, during which the server replies to nobody.
+                _isExiting = true;
+                Process.After(Storage.HasSavePoints ? World.Options.RewriteTime : 0, base.Terminate);
             }
             else
             {
@@ -200,6 +203,11 @@ internal sealed class RedisServer : Server
 
     public override RespValue Execute(string[] command)
     {
+        if (_isExiting)
+        {
+            return RespValue.Error("ERR the server is exiting");
+        }
+
         if (IsLoading && command[0] is "PING" or "REPLICAOF" or "CLUSTER" or "DBSIZE" or "BGREWRITEAOF" or "BGSAVE" or "EVAL")
         {
             return RespValue.Error("LOADING Redis is loading the dataset in memory");

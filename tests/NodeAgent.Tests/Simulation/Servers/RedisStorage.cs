@@ -40,7 +40,7 @@ internal sealed class RedisStorage(RedisServer server)
 
     public long LastSave { get; private set; }
 
-    private bool HasSavePoints => server.Get("save").Length > 0;
+    public bool HasSavePoints => server.Get("save").Length > 0;
 
     private Disk Disk => server.Node.Disk;
 
