@@ -22,7 +22,8 @@ if [ "${1-}" = --tls ]; then
   shift
   has_tls=true
   install openssl openssl
-  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=trial -keyout "$work/key.pem" -out "$work/certificate.pem"
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=trial -keyout "$work/key.pem" -out "$work/certificate.pem" \
+    -addext subjectAltName=DNS:master-replica,DNS:sentinel,DNS:cluster,DNS:raft
   export certificates=$work
 fi
 publish() {

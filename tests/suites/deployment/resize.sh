@@ -67,12 +67,18 @@ check_master_replica() { expect "$1" $((${#servers[@]} - 1)) "$(ask "$(master)" 
 # A busy machine can cause an election, during which there is no leader to query.
 check_raft() { eventually "$1: a leader with ${#servers[@]} members" has_all_members; }
 has_all_members() { ask "$(master)" raft.info | grep -w "raft_num_nodes:${#servers[@]}"; }
+# A sentinel forgets a removed replica once that has been down for the detection time.
 check_sentinel() {
   local machine count=$((${#machines[@]} - ${#servers[@]}))
   for machine in "${machines[@]:${#servers[@]}}"; do
-    expect "$1" "$((${#servers[@]} - 1)) $((count - 1)) $((count / 2 + 1))" \
-      "$(ask "$machine" -p 26379 sentinel master mymaster | sed -n '/^\(num-slaves\|num-other-sentinels\|quorum\)$/{n;p}' | xargs)"
+    eventually "$1: the counts of $machine" has_counts "$machine" "$((${#servers[@]} - 1)) $((count - 1)) $((count / 2 + 1))"
   done
+}
+has_counts() {
+  local counts
+  counts=$(ask "$1" -p 26379 sentinel master mymaster | sed -n '/^\(num-slaves\|num-other-sentinels\|quorum\)$/{n;p}' | xargs)
+  echo "expected '$2', but got '$counts'"
+  [ "$counts" = "$2" ]
 }
 check_cluster() {
   local machine copies=$((${shape##* } + 1))
