@@ -75,9 +75,12 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
     public void SetShape(TopologyShape shape)
     {
         Shape = shape;
-        Servers = [.. Enumerable.Range(1, shape.Servers).Select(number => $"{settings.Topology}-{number}")];
+        Servers = [.. GetServers(shape.Servers)];
         Sentinels = [.. Enumerable.Range(1, shape.Sentinels).Select(number => $"{settings.Topology}-sentinel-{number}")];
     }
+
+    /// <summary>Returns the names of the data nodes in a topology of a size.</summary>
+    public IEnumerable<string> GetServers(int count) => Enumerable.Range(1, count).Select(number => $"{settings.Topology}-{number}");
 
     public Request CreateRequest(RequestKind kind = RequestKind.Status) => new(kind, Name);
 

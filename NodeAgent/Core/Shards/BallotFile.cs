@@ -45,7 +45,7 @@ internal sealed class BallotFile
     /// <inheritdoc cref="CopyStatus.ServerCount"/>
     public int ServerCount { get; set => Change(ref field, value, field == value); }
 
-    /// <summary>Gets or sets the primary whose data this node had when it last claimed that role as a replica.</summary>
+    /// <summary>Gets or sets the primary that this node last tried to replace.</summary>
     public string? Predecessor { get; set => Change(ref field, value, field == value); }
 
     /// <inheritdoc cref="CopyStatus.LeftEarly"/>

@@ -132,7 +132,7 @@ internal sealed class Candidacy(Shard shard)
             return null;
         }
 
-        if (shard.Copy.Source is { } source && source != _node.Name)
+        if ((shard.Copy.Source ?? _newest.Primary) is { } source && source != _node.Name)
         {
             shard.Ballots.Predecessor = source;
         }

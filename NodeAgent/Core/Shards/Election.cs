@@ -113,6 +113,9 @@ internal sealed class Election
                 : new Decision.Wait($"waiting for {chosen.Name}, which has the latest writes, to become the primary"));
     }
 
+    private static Decision.Wait WaitForFailure(string name) =>
+        new($"waiting for {name} to respond, or for a majority to consider it failed");
+
     /// <summary>Returns the reason why the last primary can't be replaced yet, or null if it can.</summary>
     private Decision? WaitForPrimary(NodeStatus chosen)
     {
@@ -125,7 +128,10 @@ internal sealed class Election
 
         if (Ballot.Primary is not { } name || Find(name) is { Copy.State: not CopyState.Unfit })
         {
-            return null;
+            // The newest claim may have failed, and must not hide a primary that the voters still follow.
+            return _votes.Find(FollowsUnreachablePrimary) is { } vote && !IsMajority(other => !FollowsUnreachablePrimary(other))
+                ? WaitForFailure(vote.Ballot.Primary!)
+                : null;
         }
 
         // After a crash, a replica that lags waits for the detection time, because the primary may return with the writes that it lacks.
@@ -134,10 +140,12 @@ internal sealed class Election
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);
         return isLost ? null
-            : FailsOver || Find(name) is not null
-                ? new Decision.Wait($"waiting for {name} to respond, or for a majority to consider it failed")
+            : FailsOver || Find(name) is not null ? WaitForFailure(name)
             : new Decision.WaitForData([name], chosen.Name);
     }
+
+    private bool FollowsUnreachablePrimary(Vote vote) =>
+        vote is { Primary: PrimaryView.Present, Ballot.Primary: { } name } && Find(name) is null;
 
     /// <summary>Returns the best of some copies, or null if there are none.</summary>
     private NodeStatus? Choose(List<NodeStatus> copies)

@@ -96,7 +96,10 @@ internal sealed class Shard
     public async Task<List<NodeStatus>> AskAllAsync(Request request, string? lastPrimary = null)
     {
         var own = Voter.HandleAsync(request, canYield: true);
-        string?[] named = [lastPrimary, Ballots[request.Shard!].Primary, Copy.Source];
+
+        // A node that a shrink is removing may have become the primary while this one was down.
+        var removed = Node.GetServers(Ballots.ServerCount).Skip(Node.Servers.Count);
+        string?[] named = [lastPrimary, Ballots[request.Shard!].Primary, Copy.Source, .. removed];
         var replies = await Node.Peers.AskAsync(
             Rules.Members.Concat(Rules.Voters).Concat(named.OfType<string>()), request, request.Ballot is null ? null : SaveTimeout);
         replies.Add(_describeNode() with { Copy = Describe(), Vote = Rules.Adjust(await own, Node.Name) });

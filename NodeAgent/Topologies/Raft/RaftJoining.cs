@@ -18,6 +18,10 @@ internal sealed class RaftJoining(Node node, RaftGroup group)
     {
         var servers = node.Servers;
         var others = await group.SurveyAsync([.. servers.Where(name => name != node.Name)]);
+
+        // During a shrink, the leader can be outside the shape.
+        var surplus = others.SelectMany(other => other.Info.Peers).Select(group.GetName).OfType<string>().Except(servers);
+        others.AddRange(RaftGroup.FindLeader(others) is null ? await group.SurveyAsync([.. surplus]) : []);
         if (!node.IsActive || !node.IsMember)
         {
             return;

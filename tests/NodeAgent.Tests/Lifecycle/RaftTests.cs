@@ -35,6 +35,17 @@ public sealed class RaftTests
     });
 
     [Fact]
+    public void A_node_without_data_joins_a_group_whose_leader_is_being_removed() => Run(5, world =>
+    {
+        var group = Assert.IsType<RaftServer>(world.Nodes[0].Server).Group!;
+        group.Leader = Assert.IsType<RaftServer>(world.Nodes[4].Server);
+        world.Nodes[0].Kill(restartAfter: 0);
+        world.Nodes[0].LoseDisk();
+        world.Resize(new(3, 0, 0));
+        world.AwaitHealthy();
+    });
+
+    [Fact]
     public void A_removed_node_starts_empty_and_keeps_its_old_files() => Run(4, world =>
     {
         var disk = world.Nodes[3].Disk;

@@ -98,7 +98,7 @@ internal sealed class Ledger(World world)
     /// <summary>Records that a node's server is about to end without a shutdown.</summary>
     public void OnCrash(SimulatedNode node)
     {
-        node.LastFault = Now;
+        (node.LastFault, node.LastCrash) = (Now, Now);
         foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null && shard.Primary == node.Redis))
         {
             Expose(shard);
@@ -121,7 +121,7 @@ internal sealed class Ledger(World world)
     /// <summary>Excuses the writes of a destroyed disk that only crashed replicas have, because their records don't show them.</summary>
     public void OnDiskLost(SimulatedNode lost)
     {
-        var known = world.Nodes.Where(node => node != lost && (node.LastFault <= 0 || node.Redis is { Replication.HasSynchronized: true }));
+        var known = world.Nodes.Except([lost]).Where(node => node.LastCrash is null || node.Redis is { Replication.HasSynchronized: true });
         foreach (var shard in _shards.Values.Where(shard => shard.Primary?.Node == lost))
         {
             FindMissing(shard, known).ForEach(write => write.Excuse = "only crashed replicas had it");
@@ -191,7 +191,7 @@ internal sealed class Ledger(World world)
     private void CheckForFailure(SimulatedNode node)
     {
         if (world.Faults.IsAnyActive && node.Redis is { Replication.IsMaster: true } primary
-            && (node.IsHung || node.PacketLoss > 0 || !HasQuorum(node, voter => voter.PacketLoss == 0 && !voter.IsHung)))
+            && (node.IsHung || node.PacketLoss > 0 || !HasQuorum(node, IsUndisturbed)))
         {
             var isOngoing = _failures.TryGetValue(primary, out var failure) && Now - failure.Until <= Window;
             _failures[primary] = (isOngoing ? failure.Since : Now, Now);
@@ -203,11 +203,16 @@ internal sealed class Ledger(World world)
         }
     }
 
+    private bool IsUndisturbed(SimulatedNode voter) =>
+        voter is { PacketLoss: 0, IsHung: false, Disk.IsFull: false } && !(Now - voter.LastCrash <= Window);
+
     private bool HasQuorum(SimulatedNode primary, Func<SimulatedNode, bool> isUsable)
     {
         var voters = world.Options.Topology switch
         {
-            NodeKind.Cluster => _shards.Values.Select(shard => shard.Primary?.Node).OfType<SimulatedNode>().ToList(),
+            // A replaced master keeps voting until it learns of its successor.
+            NodeKind.Cluster => world.Nodes.FindAll(node => _shards.Any(shard => shard.Value.Primary?.Node == node
+                || node.Redis is { Replication.IsMaster: true } server && server.Cluster!.Owns(shard.Key))),
             NodeKind.Monitored => [.. world.Members.Where(node => node.Kind == NodeKind.Sentinel)],
             _ => [.. world.Members],
         };
@@ -218,5 +223,5 @@ internal sealed class Ledger(World world)
     private bool IsAvailable(SimulatedNode holder, SimulatedNode promoted, Write write) =>
         holder is { Faults: 0, Host.IsStopping: false, Redis: { Replication.HasSynchronized: true, IsLoading: false } server }
         && Now - Math.Max(holder.LastFault, promoted.LastNetworkFault) > Window && world.IsMember(holder)
-        && write.IsIn(server.Data) && !(write.IsLate && Now - write.Time < 2 * Window);
+        && !(write.Time - server.Cluster?.AssignedAt < world.Options.DetectionTime / 2) && !write.IsLate && write.IsIn(server.Data);
 }

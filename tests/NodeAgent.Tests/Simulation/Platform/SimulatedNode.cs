@@ -59,6 +59,8 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
 
     public long LastFault { get; set; }
 
+    public long? LastCrash { get; set; }
+
     public long LastNetworkFault { get; set; }
 
     public bool IsHung => Host?.Process.IsPaused == true || Server?.Process is { IsAlive: true, IsPaused: true };

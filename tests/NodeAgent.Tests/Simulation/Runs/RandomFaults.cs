@@ -8,6 +8,9 @@ namespace NodeAgent.Tests.Simulation.Runs;
 /// <summary>Injects a random fault.</summary>
 internal sealed class RandomFaults(World world, bool sparesPrimaries)
 {
+    private SimulatedNode? _damaged;
+    private long _damagedAt;
+
     /// <summary>Gets a value indicating whether a node has lost its copy, so that the topology must not shrink to that node.</summary>
     public bool HasDestroyedDisk { get; private set; }
 
@@ -74,6 +77,17 @@ internal sealed class RandomFaults(World world, bool sparesPrimaries)
         }
     }
 
+    /// <summary>Deletes damaged files as an operator would, if another copy has crashed since and can't prove that it's current.</summary>
+    public void GiveUpDamagedFiles()
+    {
+        if (_damaged is { } node && node.Disk.Find(RedisStorage.AofPath)?.Content is Dataset { IsDamaged: true }
+            && world.Nodes.Exists(other => other != node && other.LastCrash >= _damagedAt))
+        {
+            node.Kill();
+            node.LoseDisk();
+        }
+    }
+
     /// <summary>Empties or damages a node's disk. That happens only once in a run, because a quorum needs its members' promises.</summary>
     private void DestroyDisk(SimulatedNode node, int? restartAfter)
     {
@@ -88,7 +102,15 @@ internal sealed class RandomFaults(World world, bool sparesPrimaries)
         {
             // Damaged files wait for an operator's repair unless another node can replace them.
             HasDestroyedDisk = true;
-            (hasOtherCopy && Scheduler.Chance(0.3) ? () => Faults.DamageFiles(node) : (Action)node.LoseDisk)();
+            if (hasOtherCopy && Scheduler.Chance(0.3))
+            {
+                (_damaged, _damagedAt) = (node, Scheduler.Now);
+                Faults.DamageFiles(node);
+            }
+            else
+            {
+                node.LoseDisk();
+            }
         }
     }
 }

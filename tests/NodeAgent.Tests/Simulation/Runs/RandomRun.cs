@@ -251,6 +251,7 @@ internal sealed class RandomRun
         // A surplus node that is down isn't restarted, so the operator restores the previous size before trying again.
         var shape = _world.Shape;
         _world.CancelAim();
+        _faults.GiveUpDamagedFiles();
         if (_world.Nodes.Exists(node => !_world.IsMember(node) && (node.LastFault + node.Faults > 0 || !node.IsRunning)))
         {
             _world.Resize(_largest);

@@ -134,6 +134,7 @@ public sealed class DiskScripts
             world.Await(() => primary.HasFinalSnapshot ? null : "the server isn't shutting down", FailoverTime, interval: 1);
             replicas.ForEach(replica => replica.Start());
             world.Wait(3000);
+            Assert.EndsWith("stopped", $"{primary.Disk.Find("record-v1")!.Content}".TrimEnd(), StringComparison.Ordinal);
         });
 
     [Fact]

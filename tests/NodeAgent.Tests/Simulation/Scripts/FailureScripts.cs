@@ -30,6 +30,17 @@ public sealed class FailureScripts
     });
 
     [Fact]
+    public void A_replaced_primary_that_reaches_only_the_sentinels_leaves_its_successor_alone() => RunLossy([SentinelPair], world =>
+    {
+        var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Ledger.IsWriting = false;
+        world.Faults.Partition([former], [successor], Faults.UntilHealed);
+        world.Faults.Partition([former], world.GetSentinels(), FailoverTime);
+        world.Wait(FailoverTime);
+        Assert.False(world.Scheduler.RunUntil(() => world.GetPrimary() != successor, LongWait, 1), "the former primary has resumed");
+    });
+
+    [Fact]
     public void A_primary_that_crashes_while_a_replica_is_gone_resumes() => Run([Replication, .. WithFailover], world =>
     {
         world.GetMachine(world.GetReplicas()[0].Machine).Where(node => !node.IsPrimary()).ToList().ForEach(node => node.LosePower());

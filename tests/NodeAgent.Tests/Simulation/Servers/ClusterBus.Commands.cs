@@ -68,6 +68,7 @@ internal sealed partial class ClusterBus
                 return "To set a master the node must be empty and without assigned slots.";
             case [_, "REPLICATE", var id]:
                 SetMaster(Find(id)!);
+                AssignedAt = Now;
                 return null;
             case [_, "FORGET", var id] when id == Self.Entry.Master:
                 return "Can't forget my master!";

@@ -30,6 +30,9 @@ internal sealed partial class ClusterBus(RedisServer server)
 
     public bool IsHealthy { get; private set; }
 
+    /// <summary>Gets the time at which a command last gave the node a master, or null. The others learn of that through gossip.</summary>
+    public long? AssignedAt { get; private set; }
+
     private ClusterPeer Self => _peers[0];
 
     private ClusterPeer? Master => Find(Self.Entry.Master);
