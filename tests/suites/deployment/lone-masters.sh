@@ -20,7 +20,9 @@ end() {
   exit 1
 }
 # Slot assignments spread by gossip, and a node redirects clients based on its own view, so each node must know all the masters.
-knows_all_masters() { ask "$1" cluster nodes | awk -v all=${#machines[@]} 'NF > 8 && $3 !~ /fail/ { known++ } END { exit known != all }'; }
+knows_all_masters() {
+  ask "$1" cluster nodes | awk -v all=${#machines[@]} 'NF > 8 && $3 !~ /fail[,?]|fail$/ { known++ } END { exit known != all }'
+}
 await() {
   local deadline=$((SECONDS + patience)) machine
   # The lost master comes first, because the others look healthy until they notice that it has failed.
