@@ -1,6 +1,7 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
+using NodeAgent.Topologies.Cluster.Observation;
 using RedisLib;
 using RedisLib.Administration;
 
@@ -191,10 +192,10 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     }
 
     /// <summary>Returns whether a node wrote this node's data, has lost its slots, and hasn't joined another shard.</summary>
-    private bool IsReplacedSource(ClusterNode entry) => Myself is { Slots.Count: > 0 } && _source is not null && entry.HostName == _source
+    private bool IsReplacedSource(ClusterNode entry) => Myself is { Slots.Count: > 0 } && _source is not null && entry.NodeName == _source
         && entry.Slots.Count == 0 && (entry.MasterId is null || entry.MasterId == Myself.Id);
 
-    private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
+    private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.NodeName;
 
     /// <summary>
     /// Returns the names of some nodes. A node that hasn't announced its name is listed by ID, so that it counts as missing.

@@ -18,7 +18,7 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
     private static readonly RedisCommand[] Queries =
         [ClusterNodeReport.InfoCommand, ClusterNodesReply.Command, RedisCommand.Create("INFO", "replication")];
 
-    public string? Name => Agent?.Name ?? Myself.HostName;
+    public string? Name => Agent?.Name ?? Myself.NodeName;
 
     public RedisEndpoint Endpoint => Report.Endpoint;
 

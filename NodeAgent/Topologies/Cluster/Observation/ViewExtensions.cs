@@ -8,6 +8,9 @@ internal static class ViewExtensions
 {
     extension(ClusterNode entry)
     {
+        /// <summary>Gets the node's name, or null if it hasn't announced one. Its host name can be fully qualified.</summary>
+        public string? NodeName => entry.HostName?.Split('.')[0];
+
         public bool IsMyself => entry.Flags.Contains("myself");
 
         public bool IsHandshake => entry.Flags.Contains("handshake");
