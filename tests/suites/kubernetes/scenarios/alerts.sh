@@ -51,7 +51,7 @@ check_failures() {
   await_alert RedisNodeDown
   [ "$topology" = master-replica ] || await_alert RedisQuorumAtRisk
   if is_firing RedisNoPrimary; then error 'RedisNoPrimary fired while the primary was running.'; fi
-  [ "$topology" != sentinel ] || freeze "$topology-sentinel-2"
+  [ "$topology" != sentinel ] || freeze "$(pods | grep -vx -e "$primary" -e "${frozen[0]}")"
   freeze "$primary"
   await_alert RedisNoPrimary
   for pod in "${frozen[@]}"; do signal CONT "$pod"; done
