@@ -107,7 +107,12 @@ check_writes() {
   local lost count
   sort "$world/acknowledged" >"$world/checked"
   count=$(wc -l <"$world/checked")
-  lost=$(read_checked | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" | wc -l)
+  # The end of a password change closes all connections, which can cost one reply. The missing keys are therefore read again.
+  for _ in 1 2; do
+    read_checked | grep -xE '[0-9]+' | sort | comm -13 - "$world/checked" >"$world/missing"
+    mv "$world/missing" "$world/checked"
+  done
+  lost=$(wc -l <"$world/checked")
   [ "$lost" = 0 ] || end "$1: $lost of $count acknowledged writes were lost"
   printf '%-16s %-28s ready after %5s ms, all %s acknowledged writes verified\n' "$topology" "$1" "$took" "$count"
 }
