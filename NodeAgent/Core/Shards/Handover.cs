@@ -86,15 +86,18 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
         await Task.WhenAll(shard.AskAllAsync(notice), _node.Peers.AskAsync(observers, notice));
     }
 
-    private static bool CanSucceed(NodeStatus node) =>
-        node is { IsStopping: false, Copy: { State: CopyState.Standby or CopyState.Loading, IsSurplus: false, Priority: > 0 } };
+    /// <summary>Returns whether a replica can take over. A cluster's shard that is being removed may have only surplus nodes.</summary>
+    private bool CanSucceed(NodeStatus node) =>
+        node is { IsStopping: false, Copy: { State: CopyState.Standby or CopyState.Loading, Priority: > 0 } copy }
+        && !(copy.IsSurplus && _node.IsMember);
 
     /// <summary>Returns the shard's other data nodes, with the one that has the most data first.</summary>
     private async Task<List<NodeStatus>> AskReplicasAsync() =>
     [
         .. (await _node.Peers.AskAsync(shard.Rules.Members, _node.CreateRequest() with { Shard = primary.Term.Shard }))
             .Where(one => one.Copy is not null)
-            .OrderBy(one => one.Copy!.Priority)
+            .OrderBy(one => one.Copy!.IsSurplus)
+            .ThenBy(one => one.Copy!.Priority)
             .ThenByDescending(one => one.Copy!.Position),
     ];
 

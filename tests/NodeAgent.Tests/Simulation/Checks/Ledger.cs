@@ -212,7 +212,7 @@ internal sealed class Ledger(World world)
         {
             // A replaced master keeps voting until it learns of its successor.
             NodeKind.Cluster => world.Nodes.FindAll(node => _shards.Any(shard => shard.Value.Primary?.Node == node
-                || node.Redis is { Replication.IsMaster: true } server && server.Cluster!.Owns(shard.Key))),
+                || node.Redis is { HasLoaded: true, Replication.IsMaster: true } server && server.Cluster!.Owns(shard.Key))),
             NodeKind.Monitored => [.. world.Members.Where(node => node.Kind == NodeKind.Sentinel)],
             _ => [.. world.Members],
         };
