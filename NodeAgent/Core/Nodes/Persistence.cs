@@ -17,6 +17,9 @@ internal sealed class Persistence(Node node)
 {
     private const string ReplacedDirectory = "replaced";
 
+    /// <summary>The seconds by which a file's timestamp can be behind. It's rounded, and can come from a file server.</summary>
+    private const int TimestampTolerance = 2;
+
     /// <summary>The messages with which servers exit if they can't read their files.</summary>
     private static readonly string[] DamageMessages =
     [
@@ -111,6 +114,8 @@ internal sealed class Persistence(Node node)
 
         return Current == Configured;
     }
+
+    public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 
     /// <summary>Moves the server's files into a directory, replacing its earlier contents. Returns false on failure.</summary>
     public async Task<bool> SetAsideAsync(string directory) =>

@@ -156,7 +156,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             || await shard.Copy.SaveAsync(server);
         shard.Ballots[Term.Shard] = shard.Ballots[Term.Shard].Raise(floors);
         shard.Ballots.Absent = Rules.FailsOver ? [] : Followers.FindAbsent();
-        shard.Ballots.ServerCount = _node.Servers.Count;
+        shard.NoteServerCount(Term);
         await shard.Ballots.SaveAsync();
         if (IsOver || !await AllowReplicasAsync() || IsOver)
         {

@@ -46,6 +46,9 @@ internal sealed class Shard
     /// <summary>Gets the server's state at the last poll, or null if it didn't reply.</summary>
     public ServerState? Server { get; private set; }
 
+    /// <summary>Gets the time of the server's last reply to a poll.</summary>
+    public DateTimeOffset RepliedAt { get; private set; }
+
     public CopyState State { get; set; }
 
     /// <summary>Gets or sets the term of which this node is the primary, or null.</summary>
@@ -76,6 +79,9 @@ internal sealed class Shard
 
     public void SetSuccessor(string? name, TimeSpan duration) => (Successor, _successorExpiry) = (name, Node.Now + duration);
 
+    /// <summary>Notes the number of data nodes, including those that a shrink hasn't removed yet.</summary>
+    public void NoteServerCount(Term term) => Ballots.ServerCount = Math.Max(Node.Servers.Count, term.Replicas.Count + 1);
+
     /// <summary>Runs any commands, and then polls the server. Returns null if it doesn't reply, or rejects a command.</summary>
     public async Task<ServerState?> PollAsync(params RedisCommand[] commands)
     {
@@ -83,6 +89,7 @@ internal sealed class Shard
         var server = Server = ServerState.Parse(replies);
         if (server is not null)
         {
+            RepliedAt = Node.Host.Time.GetUtcNow();
             Copy.Observe(server);
         }
 

@@ -62,8 +62,11 @@ internal class ShardRole : Role
         var (server, wasLoading) = (Shard.Server ?? _finalState, Shard.State == CopyState.Loading);
         (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
 
-        // A server exits even if it fails to flush its AOF, but not if it fails to save its snapshot.
-        if (exit.Code == 0 && server is { IsLoading: false } && (!server.HasDiskError || Shard.Persistence.Current == StorageFormat.Rdb))
+        // A server also exits with 0 if it fails to flush its AOF, or was told not to save a snapshot.
+        var hasSaved = Shard.Persistence.Current == StorageFormat.Rdb
+            ? Shard.Persistence.HasSnapshotSince(Shard.RepliedAt)
+            : server is { HasDiskError: false };
+        if (exit.Code == 0 && server is { IsLoading: false } && hasSaved)
         {
             await Shard.Copy.SaveCleanExitAsync(server);
         }

@@ -124,7 +124,7 @@ internal sealed class Standby(Shard shard)
         }
 
         shard.SetSuccessor(null, TimeSpan.Zero);
-        shard.Ballots.ServerCount = _node.Servers.Count;
+        shard.NoteServerCount(term);
         _node.Host.ReportPrimary(term.Primary);
 
         // Clients that are released before the sentinels know the new primary would return to this node.

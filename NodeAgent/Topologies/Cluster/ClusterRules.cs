@@ -30,6 +30,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     private IReadOnlyList<string> _voters = [];
     private IReadOnlyList<string> _observers = [];
     private string? _newShard;
+    private BallotFile? _ballots;
     private string? _source;
     private (string OwnerId, string Shard)? _reportedShard;
 
@@ -75,9 +76,10 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             return false;
         }
 
-        View = ClusterNodesReply.Parse(reply.AsString(), _node.Endpoint);
+        View = _node.Host.ParseView(reply.AsString(), _node.Endpoint);
         Myself = View.First(one => one.Flags.Contains("myself"));
         Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
+        ForgetSettledSource();
         _members = FindMembers();
         _voters = Owner is { Slots.Count: > 0 } ? GetNames(one => one.Slots.Count > 0) : _members;
         _observers = Owner is { Slots.Count: > 0 } ? GetNames(_ => true) : [];
@@ -87,6 +89,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override string GetShard(Copy copy, BallotFile ballots)
     {
+        _ballots = ballots;
         _source = copy.Source is { } source && source != _node.Name ? source : ballots.Predecessor;
         _members = FindMembers();
 
@@ -191,11 +194,20 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             || (one.MasterId is { } master && (master == Owner?.Id || master == former?.Id)));
     }
 
+    /// <summary>Forgets the former master once the view shows it as a replica without replicas, because a resize can move it.</summary>
+    private void ForgetSettledSource()
+    {
+        if (View.FirstOrDefault(IsReplacedSource) is { MasterId: not null } former && View.All(one => one.MasterId != former.Id))
+        {
+            (_source, _ballots!.Predecessor) = (null, null);
+        }
+    }
+
     /// <summary>Returns whether a node wrote this node's data, has lost its slots, and hasn't joined another shard.</summary>
-    private bool IsReplacedSource(ClusterNode entry) => Myself is { Slots.Count: > 0 } && _source is not null && entry.NodeName == _source
+    private bool IsReplacedSource(ClusterNode entry) => Myself is { Slots.Count: > 0 } && _source is not null && entry.HostName == _source
         && entry.Slots.Count == 0 && (entry.MasterId is null || entry.MasterId == Myself.Id);
 
-    private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.NodeName;
+    private string? GetName(ClusterNode entry) => entry.Flags.Contains("myself") ? _node.Name : entry.HostName;
 
     /// <summary>
     /// Returns the names of some nodes. A node that hasn't announced its name is listed by ID, so that it counts as missing.

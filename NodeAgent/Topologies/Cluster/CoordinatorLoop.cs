@@ -76,7 +76,7 @@ internal sealed class CoordinatorLoop(
 
     /// <summary>The coordinator is the first member that this node doesn't consider failed.</summary>
     private bool IsCoordinator(IReadOnlyList<ClusterNode> view) => node.Name == node.Servers.FirstOrDefault(name => name == node.Name
-        || !view.Any(entry => entry.NodeName == name) || view.Any(entry => entry.NodeName == name && !entry.HasFailed));
+        || !view.Any(entry => entry.HostName == name) || view.Any(entry => entry.HostName == name && !entry.HasFailed));
 
     private bool IsSettled(IReadOnlyList<ClusterNode> view) => _settledView?.Count == view.Count && view.All(entry => _settledView.Any(
         old => old.Id == entry.Id && old.Endpoint == entry.Endpoint && old.MasterId == entry.MasterId && old.IsHealthy == entry.IsHealthy

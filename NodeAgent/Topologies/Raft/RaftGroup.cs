@@ -1,3 +1,4 @@
+using NodeAgent.Core;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using RedisLib;
@@ -66,15 +67,10 @@ internal sealed class RaftGroup(Node node)
             return known;
         }
 
-        // The hosts of a topology differ only in the node's name, with which they start.
-        var own = node.Host.Address.Name;
-        var domain = own.StartsWith(node.Name, StringComparison.Ordinal) ? own[node.Name.Length..] : "";
-        var name = host.EndsWith(domain, StringComparison.Ordinal) ? host[..^domain.Length] : "";
-        var prefix = $"{node.Settings.Topology}-";
-        return host == own ? node.Name
-            : name.Length > prefix.Length && name.StartsWith(prefix, StringComparison.Ordinal)
-                && name[prefix.Length..].All(char.IsAsciiDigit) ? name
-            : null;
+        var (name, prefix) = (node.Host.RemoveHostSuffix(host), $"{node.Settings.Topology}-");
+        var isNode = name.Length > prefix.Length && name.StartsWith(prefix, StringComparison.Ordinal)
+            && name[prefix.Length..].All(char.IsAsciiDigit);
+        return isNode ? name : null;
     }
 
     public RaftPeer? FindMember(RaftInfoReply info, string name) => info.Peers.FirstOrDefault(member => GetName(member) == name);

@@ -37,12 +37,15 @@ internal sealed class RaftJoining(Node node, RaftGroup group)
         {
             await JoinAsync(leader, others);
         }
-        else if (own.IsUninitialized && servers[0] == node.Name && others.Count(other => other.Info.IsUninitialized) == servers.Count - 1)
+        else if (own.IsUninitialized && servers[0] == node.Name && AreAllEmpty(others, servers))
         {
-            // Every other node must have replied, because an unreachable one might belong to a group that has data.
             await RunAsync("creating the Raft group", () => group.RunAsync(RedisCommand.Create("RAFT.CLUSTER", "INIT"), JoinTimeout));
         }
     }
+
+    /// <summary>Returns whether every other node has replied that it has no data. An unreachable one might belong to a group.</summary>
+    private static bool AreAllEmpty(List<RaftView> others, IReadOnlyList<string> servers) =>
+        others.Count == servers.Count - 1 && others.TrueForAll(other => other.Info.IsUninitialized);
 
     /// <summary>Returns whether this node has the data of a former member, and the leader of its group doesn't list it.</summary>
     private bool WasRemoved(RaftInfoReply own, RaftInfoReply leader) => group.FindMember(leader, node.Name) is null && (own.IsUninitialized

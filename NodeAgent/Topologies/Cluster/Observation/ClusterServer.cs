@@ -18,7 +18,7 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
     private static readonly RedisCommand[] Queries =
         [ClusterNodeReport.InfoCommand, ClusterNodesReply.Command, RedisCommand.Create("INFO", "replication")];
 
-    public string? Name => Agent?.Name ?? Myself.NodeName;
+    public string? Name => Agent?.Name ?? Myself.HostName;
 
     public RedisEndpoint Endpoint => Report.Endpoint;
 
@@ -41,7 +41,7 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
         var report = new ClusterNodeReport(
             endpoint,
             InfoReply.Parse(info.AsString()),
-            ClusterNodesReply.Parse(view.AsString(), endpoint),
+            host.ParseView(view.AsString(), endpoint),
             RoleReply.ParseInfo(replication.AsString()),
             null);
         return report is { Myself: { } myself, Role: not null } ? new(report, myself, agent) : null;

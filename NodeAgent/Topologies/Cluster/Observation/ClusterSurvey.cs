@@ -46,7 +46,7 @@ internal sealed class ClusterSurvey(IReadOnlyList<string> members, IReadOnlyList
     }
 
     public static string? GetName(IEnumerable<ClusterNode> entries) =>
-        entries.FirstOrDefault(entry => entry.NodeName is not null)?.NodeName;
+        entries.FirstOrDefault(entry => entry.HostName is not null)?.HostName;
 
     public ClusterServer? Find(string? name) => servers.FirstOrDefault(server => name is not null && server.Name == name);
 

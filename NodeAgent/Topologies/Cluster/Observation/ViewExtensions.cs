@@ -1,3 +1,5 @@
+using NodeAgent.Core;
+using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Slots;
 
@@ -8,9 +10,6 @@ internal static class ViewExtensions
 {
     extension(ClusterNode entry)
     {
-        /// <summary>Gets the node's name, or null if it hasn't announced one. Its host name can be fully qualified.</summary>
-        public string? NodeName => entry.HostName?.Split('.')[0];
-
         public bool IsMyself => entry.Flags.Contains("myself");
 
         public bool IsHandshake => entry.Flags.Contains("handshake");
@@ -24,6 +23,13 @@ internal static class ViewExtensions
 
         public bool IsEmptyMaster => entry is { MasterId: null, Slots.Count: 0 };
     }
+
+    /// <summary>Parses a server's view, and replaces each announced host name with the name of its node.</summary>
+    public static IReadOnlyList<ClusterNode> ParseView(this INodeHost host, string reply, RedisEndpoint server) =>
+    [
+        .. ClusterNodesReply.Parse(reply, server)
+            .Select(entry => entry.HostName is { } name ? entry with { HostName = host.RemoveHostSuffix(name) } : entry),
+    ];
 
     public static int CountSlots(this IEnumerable<ClusterNode> entries) => entries.Sum(entry => entry.Slots.Sum(range => range.Count));
 

@@ -38,9 +38,9 @@ internal sealed class PeerRepair(Node node)
         // A link to an address that drops packets counts as connected, so an unanswered ping is the first sign of a move.
         bool IsConnected(ClusterNode entry) => entry.IsHealthy
             && !(entry.IsPingPending && previous.Any(old => old.IsPingPending && old.Id == entry.Id));
-        var peers = node.Servers.Where(name => name != node.Name && !view.Any(entry => entry.NodeName == name && IsConnected(entry)))
+        var peers = node.Servers.Where(name => name != node.Name && !view.Any(entry => entry.HostName == name && IsConnected(entry)))
             .ToList();
-        bool IsNew(string name) => !view.Any(entry => entry.NodeName == name);
+        bool IsNew(string name) => !view.Any(entry => entry.HostName == name);
 
         // The coordinator introduces a node that knows no other, after it has given that node an epoch.
         _lastComplete = view.Count == 1 || !peers.Exists(IsNew) ? node.Now : _lastComplete;
@@ -53,7 +53,7 @@ internal sealed class PeerRepair(Node node)
         var agents = await node.Peers.AskAsync(peers, node.CreateRequest());
         RedisCommand[] commands =
         [
-            .. agents.Where(agent => !view.Any(entry => entry.NodeName == agent.Name && entry.IsHealthy
+            .. agents.Where(agent => !view.Any(entry => entry.HostName == agent.Name && entry.IsHealthy
                     && entry.Endpoint?.Host == agent.Address.Host && entry.BusPort == agent.Address.BusPort))
                 .Select(agent => ClusterServer.CreateMeet(agent.Address)),
         ];
@@ -87,7 +87,7 @@ internal sealed class PeerRepair(Node node)
             && server.Myself.MasterId == master.Id && server.Report.Role!.Master == current)
         {
             // The view can be a second old, so the check above confirms that the replica hasn't been given another master.
-            node.Host.Log($"replicating from {master.NodeName} at its new address, {endpoint.Host}");
+            node.Host.Log($"replicating from {master.HostName} at its new address, {endpoint.Host}");
             await node.RunAsync(RedisCommand.Create("CLUSTER", "REPLICATE", master.Id));
         }
     }

@@ -122,9 +122,12 @@ internal sealed class Ledger(World world)
     public void OnDiskLost(SimulatedNode lost)
     {
         var known = world.Nodes.Except([lost]).Where(node => node.LastCrash is null || node.Redis is { Replication.HasSynchronized: true });
-        foreach (var shard in _shards.Values.Where(shard => shard.Primary?.Node == lost))
+        foreach (var (index, shard) in _shards.Where(shard => shard.Value.Primary?.Node == lost))
         {
-            FindMissing(shard, known).ForEach(write => write.Excuse = "only crashed replicas had it");
+            // Any of the crashed replicas can be promoted, but a node without data can't.
+            var crashed = world.Nodes.Except(known).Where(node => node != lost && GetCopy(node)?.Shard == index);
+            var atRisk = crashed.SelectMany(node => FindMissing(shard, [node])).Intersect(FindMissing(shard, known)).ToList();
+            atRisk.ForEach(write => write.Excuse = "only crashed replicas had it");
         }
 
         OnCopyLost();
@@ -140,6 +143,10 @@ internal sealed class Ledger(World world)
         foreach (var node in world.Nodes)
         {
             CheckForFailure(node);
+            if (Now - node.LastCrash > Window && node.Redis is { Replication.State: LinkState.Up })
+            {
+                node.LastCrash = null;
+            }
         }
 
         foreach (var shard in _shards.Values)
@@ -154,6 +161,13 @@ internal sealed class Ledger(World world)
             if (world.IsTroubled && (primary.Node.Faults > 0 || !HasQuorum(primary.Node, voter => voter is { IsRunning: true, Faults: 0 })))
             {
                 shard.LastTrouble = Now;
+            }
+
+            // Voters that can't save the floors forget them when they restart.
+            if (world.Faults.IsAnyActive && !HasQuorum(primary.Node, voter => !voter.Disk.IsFull))
+            {
+                shard.LastTrouble = Now;
+                Expose(shard);
             }
 
             // As in stock Redis, a replica that is connected can be promoted however far it lags.
@@ -175,8 +189,7 @@ internal sealed class Ledger(World world)
         var missing = shard.FindMissing(null).ToHashSet();
         foreach (var node in nodes)
         {
-            var copy = node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data : RedisStorage.ReadFiles(node);
-            for (; copy is not null; copy = copy.Previous)
+            for (var copy = GetCopy(node); copy is not null; copy = copy.Previous)
             {
                 missing.Remove(copy);
             }
@@ -184,6 +197,9 @@ internal sealed class Ledger(World world)
 
         return [.. missing];
     }
+
+    private static Write? GetCopy(SimulatedNode node) =>
+        node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data : RedisStorage.ReadFiles(node);
 
     private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
 
@@ -203,8 +219,7 @@ internal sealed class Ledger(World world)
         }
     }
 
-    private bool IsUndisturbed(SimulatedNode voter) =>
-        voter is { PacketLoss: 0, IsHung: false, Disk.IsFull: false } && !(Now - voter.LastCrash <= Window);
+    private bool IsUndisturbed(SimulatedNode voter) => voter is { PacketLoss: 0, IsHung: false } && !(Now - voter.LastCrash <= Window);
 
     private bool HasQuorum(SimulatedNode primary, Func<SimulatedNode, bool> isUsable)
     {

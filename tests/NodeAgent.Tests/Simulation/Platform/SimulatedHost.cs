@@ -30,7 +30,7 @@ internal sealed class SimulatedHost : INodeHost
         _node = node;
         _settings = World.CreateSettings(node.Kind);
         Process = new(Scheduler, node.Name);
-        Address = new(node.Address, node.Name, _settings.Port, _settings.BusPort);
+        Address = new(node.Address, node.HostName, _settings.Port, _settings.BusPort);
         (Password, Files, _lastReport) = (World.Password, new SimulatedFiles(node, this), Scheduler.Now);
         _agent = new(this, _settings, Roles.Create);
         Process.After(0, () => _ = RunAsync());

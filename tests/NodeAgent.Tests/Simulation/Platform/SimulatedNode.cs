@@ -57,6 +57,9 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
     /// <summary>Gets or sets the number of faults that currently affect this node.</summary>
     public int Faults { get; set; }
 
+    /// <summary>Gets the host name. Where a cluster's addresses change, it has a suffix, as on Kubernetes.</summary>
+    public string HostName => Kind == NodeKind.Cluster && world.Options.Addressing != Addressing.Fixed ? $"{Name}-service.shop" : Name;
+
     public long LastFault { get; set; }
 
     public long? LastCrash { get; set; }

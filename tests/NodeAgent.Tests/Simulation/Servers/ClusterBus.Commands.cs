@@ -117,17 +117,13 @@ internal sealed partial class ClusterBus
     private IEnumerable<(int First, int Last)> GetRanges(ClusterPeer peer) =>
         World.SlotRanges.Where((_, shard) => (peer.Entry.Shards & (1 << shard)) != 0);
 
-    /// <summary>Returns a node's host name. Where addresses change, it's fully qualified, as on Kubernetes with TLS.</summary>
-    private string GetHostName(ClusterEntry entry) =>
-        entry.Name.Length == 0 || World.Options.Addressing == Addressing.Fixed ? entry.Name : $"{entry.Name}.cache.shop";
-
     private string DescribeNodes()
     {
         var text = World.Buffer.Clear();
         foreach (var peer in _peers)
         {
             var entry = peer.Entry;
-            text.Append($"{entry.Id} {(entry.Address is null ? ":0@0" : $"{entry.Address}:{RedisServer.Port}@16379")},{GetHostName(entry)} ")
+            text.Append($"{entry.Id} {(entry.Address is null ? ":0@0" : $"{entry.Address}:{RedisServer.Port}@16379")},{entry.Name} ")
                 .Append(peer == Self ? "myself," : "").Append(entry.Master is null ? "master" : "slave")
                 .Append(peer.FailedSince is not null ? ",fail" : peer.IsSuspected ? ",fail?" : "")
                 .Append(entry.Address is null ? ",noaddr" : "")

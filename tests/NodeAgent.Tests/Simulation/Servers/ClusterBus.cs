@@ -57,7 +57,7 @@ internal sealed partial class ClusterBus(RedisServer server)
         var file = server.Node.Disk.Find(FilePath)?.Content as ClusterFile ?? new([new(Scheduler.CreateId(), null, "")], 0, 0);
         _peers.AddRange(file.Entries.Select(entry => new ClusterPeer(entry)));
         (_currentEpoch, _lastVoteEpoch) = (file.CurrentEpoch, file.LastVoteEpoch);
-        Self.Entry = Self.Entry with { Address = server.Node.Address, Name = server.Node.Name };
+        Self.Entry = Self.Entry with { Address = server.Node.Address, Name = server.Node.HostName };
         return server.Node.Disk.Find(FilePath) is not null || Save();
     }
 
