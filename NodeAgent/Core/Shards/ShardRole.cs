@@ -90,6 +90,9 @@ internal class ShardRole : Role
 
         _node.Peers.SetReachable(request.Sender, isReachable: true);
         var isOwnShard = request.Shard == Shard.Copy.Shard || Shard.Rules.Members.Contains(request.Sender);
+
+        // A heartbeat counts at once. After the poll, it would hide that its sender has exited in the meantime.
+        var heartbeat = request.Kind == RequestKind.Heartbeat ? Shard.Voter.HandleAsync(request, canYield: false) : null;
         var isBehind = request is { Kind: RequestKind.Heartbeat, Term: { } term } && Shard.Copy.Hear(term);
         var needsPosition = isBehind || request.Kind is RequestKind.Status or RequestKind.Claim;
         if (needsPosition && Shard.Server is not null && _node.IsServerRunning)
@@ -110,7 +113,7 @@ internal class ShardRole : Role
         _mustYield |= isOwnShard && request.IsForced;
         var copy = Shard.Describe();
         var canYield = !isOwnShard || copy.State is not (CopyState.Primary or CopyState.Candidate or CopyState.Unresponsive);
-        var vote = Shard.Rules.Adjust(await Shard.Voter.HandleAsync(request, canYield), request.Sender);
+        var vote = Shard.Rules.Adjust(await (heartbeat ?? Shard.Voter.HandleAsync(request, canYield)), request.Sender);
         if (Shard.IsPromotedByHand || (isBehind && Shard.Copy.IsBehind))
         {
             _node.Changed.Raise();

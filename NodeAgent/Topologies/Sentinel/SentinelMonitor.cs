@@ -94,6 +94,9 @@ internal sealed class SentinelMonitor(Node node)
         return quorum.IsError ? $"{quorum}" : isComplete ? null : "the sentinel hasn't discovered all replicas yet";
     }
 
+    /// <summary>Returns whether a peer is unreachable. While a connection attempt hangs, it isn't flagged as disconnected.</summary>
+    private static bool IsGone(Instance peer) => peer.HasFlag("disconnected") || peer.HasFlag("s_down");
+
     private RedisEndpoint Announce(NodeAddress address) => Instance.Announce(address, node.Settings);
 
     private RedisCommand Command(string name) => RedisCommand.Create("SENTINEL", name, _service);
@@ -145,7 +148,7 @@ internal sealed class SentinelMonitor(Node node)
         var expected = $"{term.Id} {string.Join(' ', term.Replicas.Select(Announce))}";
         var hasStaleReplica = expected != _resetFor
             && replicas.Exists(known => known.HasFlag("s_down") && !term.Replicas.Any(one => Announce(one) == known.Endpoint));
-        var hasRemovedPeer = KnownSentinels >= node.Sentinels.Count && _peers.Exists(peer => peer.HasFlag("disconnected"));
+        var hasRemovedPeer = KnownSentinels >= node.Sentinels.Count && _peers.Exists(IsGone);
 
         // If a lookup fails, a sentinel stays connected to the name's last address, which another server may have taken.
         var isMistaken = master.GetNumber("s-down-time") > node.Settings.DetectionTime.TotalMilliseconds;
@@ -155,7 +158,7 @@ internal sealed class SentinelMonitor(Node node)
         if (isOutdated && !(node.Now - _resetAt < ResetInterval))
         {
             (_resetAt, _resetFor) = (node.Now, hasStaleReplica ? expected : _resetFor);
-            _peers = _peers.FindAll(peer => !hasRemovedPeer || !peer.HasFlag("disconnected"));
+            _peers = _peers.FindAll(peer => !hasRemovedPeer || !IsGone(peer));
             var epoch = master.GetNumber("config-epoch");
 
             // After SENTINEL RESET, the sentinel would take up to 10 seconds to ask the master for its replicas.

@@ -88,6 +88,7 @@ internal sealed class World
         Add(Options.Topology, "cache", shape.Servers);
         Add(NodeKind.Sentinel, "cache-sentinel", shape.Sentinels);
         before.Except(Members).ToList().ForEach(node => node.Stop());
+        Ledger.OnCopyLost();
         Members.Except(before).ToList().ForEach(node => node.StartAfter(Scheduler.Between(0, 500)));
     }
 
