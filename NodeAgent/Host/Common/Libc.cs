@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace NodeAgent.Host.Common;
 
 /// <summary>Declares the Linux system calls that .NET doesn't expose. The constants are the same on x64 and Arm64.</summary>
+[SupportedOSPlatform("linux")]
 internal static partial class Libc
 {
     public const int KillSignal = 9;

@@ -47,7 +47,7 @@ internal static class SmallFile
         var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
         var temporary = path + ".new";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-        if (isPrivate && !OperatingSystem.IsWindows())
+        if (isPrivate)
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }

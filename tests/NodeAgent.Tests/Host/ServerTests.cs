@@ -70,8 +70,7 @@ public sealed class ServerTests
 
         Assert.Equal("OK", await server.QueryAsync("AUTH", "app", Password));
         Assert.DoesNotContain("$c", await File.ReadAllTextAsync(server.ConfigurationPath));
-        Assert.True(OperatingSystem.IsWindows()
-            || File.GetUnixFileMode(server.ConfigurationPath) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(server.ConfigurationPath));
     }
 
     [Fact]
