@@ -1,7 +1,7 @@
 # Builds the API container image. Run this command from the repository root:
 #   docker build -f ApiService/Dockerfile -t api .
 # See RaftNode/Dockerfile for details on the platform and the build arguments.
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 ARG BASE_IMAGE=docker.io/library/debian:bookworm-slim
 
 FROM --platform=${BUILDPLATFORM:-linux} ${SDK_IMAGE} AS build

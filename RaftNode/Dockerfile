@@ -1,7 +1,7 @@
 # Builds the RaftNode container image. Run this command from the repository root:
 #   docker build -f RaftNode/Dockerfile -t raftnode .
 # To build for another architecture, add an option such as --platform linux/amd64.
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
 ARG BASE_IMAGE=docker.io/library/debian:bookworm-slim
 
 # Run the SDK on the build machine's architecture and cross-compile, because .NET is unreliable under emulation.

@@ -81,7 +81,7 @@ public static class RedisHostApplicationBuilderExtensions
 
         builder.Services.TryAddSingleton(
             services => new LocalEntryTracker(services.GetRequiredService<IOptions<MemoryCacheOptions>>().Value.Clock));
-        builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(services => ContextOverload.CreateCache(
+        builder.Services.Replace(ServiceDescriptor.Singleton<HybridCache>(services => new RedisHybridCache(
             new ObservedConnection(
                 services.GetConnection(connectionKey), nameof(HybridCache), services.GetRejectedCommands(connectionName)),
             instanceName,

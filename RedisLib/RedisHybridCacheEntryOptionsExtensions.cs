@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Caching.Hybrid;
-using RedisLib.Caching.Hybrid;
 
 namespace RedisLib;
 
@@ -23,8 +22,13 @@ public static class RedisHybridCacheEntryOptionsExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(slidingExpiration, TimeSpan.Zero);
-        var copy = HybridCacheCompat.CreateOptions(
-            options.Expiration, options.LocalCacheExpiration, options.Flags, HybridCacheCompat.ReadLocalSize(options));
+        var copy = new HybridCacheEntryOptions
+        {
+            Expiration = options.Expiration,
+            LocalCacheExpiration = options.LocalCacheExpiration,
+            Flags = options.Flags,
+            LocalSize = options.LocalSize,
+        };
         SlidingExpirations.Add(copy, new(slidingExpiration));
         return copy;
     }

@@ -101,7 +101,7 @@ internal static class InlineArgument
     }
 
     /// <summary>Consumes the closing quote and checks that it is followed by whitespace or the end of the line.</summary>
-    private static bool TryReadClosingQuote(Span<byte> line, ref int at) =>
+    private static bool TryReadClosingQuote(ReadOnlySpan<byte> line, ref int at) =>
         at < line.Length && (++at == line.Length || IsWhitespace(line[at]));
 
     private static byte Unescape(byte character) => character switch

@@ -9,7 +9,7 @@ cache=tests/support/TestServers/obj/ahead
 compiler=$(dotnet msbuild tests/support/TestServers -getProperty:AheadCompiler)
 references=()
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
-  references+=(-r "$(dotnet --list-runtimes | sed -n "s|^$framework \(10\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)/*.dll")
+  references+=(-r "$(dotnet --list-runtimes | sed -n "s|^$framework \(11\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)/*.dll")
 done
 
 image_of() { printf '%s/%s' "$cache" "$(cksum <"$1" | tr ' ' -)"; }

@@ -34,9 +34,16 @@ install() {
 }
 
 need_dotnet() {
-  has dotnet || fail "The .NET 10 SDK is missing: install it from https://dot.net/download and try again."
+  has dotnet || fail "The .NET 11 SDK is missing: install it from https://dot.net/download and try again."
   (cd "$repository" && dotnet --version >/dev/null 2>&1) ||
-    fail "The installed .NET SDK is too old ($(cd / && dotnet --version)): install the .NET 10 SDK from https://dot.net/download."
+    fail "The installed .NET SDK is too old ($(cd / && dotnet --version)): install the .NET 11 SDK from https://dot.net/download."
+  # An AppHost's build runs dnx, which some installations leave off the PATH.
+  has dnx || PATH=$PATH:$(dirname "$(sdk_folder)")/..
+}
+
+need_node() {
+  has npm && [ "$(node --print 'parseInt(process.versions.node)')" -ge 26 ] ||
+    fail 'Node.js 26 or later is missing: install it from https://nodejs.org/download and try again.'
 }
 
 has_container_engine() {

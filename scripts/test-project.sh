@@ -17,7 +17,7 @@ trap 'rm -rf "$TMPDIR"' EXIT
 chmod 1777 "$TMPDIR"
 
 # In projects that start Aspire's orchestrator, the build records its path in the assembly metadata.
-TEST_ORCHESTRATOR=$(sed -n 's/.*"dcpclipath", "\(.*\)".*/\1/p' "$project/obj/Release/net10.0/$name.AssemblyInfo.cs")
+TEST_ORCHESTRATOR=$(sed -n 's/.*"dcpclipath", "\(.*\)".*/\1/p' "$project/obj/Release/net11.0/$name.AssemblyInfo.cs")
 if [ -n "$TEST_ORCHESTRATOR" ]; then
   export TEST_ORCHESTRATOR TEST_ORCHESTRATOR_TLS=$TMPDIR/orchestrator DcpPublisher__CliPath=$PWD/scripts/orchestrator.sh
   openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=localhost -addext subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1 \
@@ -27,7 +27,7 @@ fi
 # If no test starts or finishes for this long, the run is treated as hung and is killed. The log lists the tests that were running.
 hang_limit=10min
 
-env --unset=TEST_REPORT dotnet test "$project/bin/Release/net10.0/$name.dll" --nologo --results-directory "$results" \
+env --unset=TEST_REPORT dotnet test "$project/bin/Release/net11.0/$name.dll" --nologo --results-directory "$results" \
   "--Blame:CollectHangDump;HangDumpType=None;TestTimeout=$hang_limit" \
   --logger 'console;verbosity=minimal' --logger "trx;LogFileName=$name.trx" "${@:3}" >"$results/$name.log" 2>&1
 status=$?

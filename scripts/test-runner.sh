@@ -24,13 +24,13 @@ prepare_projects() {
   install python3 python3
   install chromium chromium
   # Required by the tests that use Node.js clients.
-  install npm nodejs npm
+  need_node
   # The publishing tests validate the generated files with these tools.
   install docker-compose docker-compose
   install kubectl kubernetes-client
 
   # Coverage can't measure the ReadyToRun images from an earlier run. Delete them, so that the build copies the IL assemblies again.
-  [ "$has_coverage" = no ] || rm -f tests/*Tests/bin/Release/net10.0/{RaftNode.Engine,RedisLib,RedisLib.Resp}.dll
+  [ "$has_coverage" = no ] || rm -f tests/*Tests/bin/Release/net11.0/{RaftNode.Engine,RedisLib,RedisLib.Resp}.dll
   build "$@" "-fileLoggerParameters:ErrorsOnly;LogFile=$results/build-errors" || {
     record "$(scripts/test-report.sh build "$results/build-errors")"
     exit 1

@@ -60,7 +60,7 @@ public sealed class WorkloadOptions
 
     /// <summary>
     /// Gets or sets the image, including its tag, from which a topology's nodes get the .NET runtime for their agents. Set it to use a
-    /// mirror of the default image, <c>mcr.microsoft.com/dotnet/runtime:10.0</c>. This option applies to every target.
+    /// mirror of the default image, <c>mcr.microsoft.com/dotnet/runtime:11.0</c>. This option applies to every target.
     /// </summary>
     public string? RuntimeImage { get; set; }
 

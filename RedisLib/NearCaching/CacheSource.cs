@@ -203,7 +203,7 @@ internal sealed class CacheSource : IAsyncDisposable
                 Renew();
             }
 
-            await Task.WhenAny(_stopped.Task, Task.Delay(_renewalDelay, time)).ConfigureAwait(false);
+            await ((Task)_stopped.Task).WaitAsync(_renewalDelay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

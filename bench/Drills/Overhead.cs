@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using Bench;
 using RedisTopologies.Testing;
 
@@ -46,8 +45,9 @@ internal static class Overhead
 
         var (peak, clock) = (before, Stopwatch.StartNew());
         var load = app.GetFromJsonAsync<int>($"/load?seconds={LoadSeconds}");
-        while (await Task.WhenAny(load, Task.Delay(200)) != load)
+        while (!load.IsCompleted)
         {
+            await ((Task)load).WaitAsync(TimeSpan.FromMilliseconds(200)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             peak = Math.Max(peak, Environment.WorkingSet);
         }
 

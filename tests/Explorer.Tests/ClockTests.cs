@@ -166,7 +166,9 @@ public sealed class ClockTests
     public Task A_leftover_delay_expires_no_key() => Explore.PassesAsync(async run =>
     {
         var db = await run.OpenAsync();
+#pragma warning disable CA2027 // The timer that keeps running is what this tests.
         await run.RaceAsync(() => Task.WhenAny(db.StringSetAsync("n", 1, Second), Task.Delay(Hour, run.TimeProvider)).Unwrap());
+#pragma warning restore CA2027
         Assert.True(await db.KeyExistsAsync("n"));
     });
 

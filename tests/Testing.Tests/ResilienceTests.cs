@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using RedisTopologies;
 using RedisTopologies.Testing;
 using Xunit.Abstractions;

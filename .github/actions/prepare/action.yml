@@ -6,7 +6,11 @@ runs:
   steps:
     - uses: actions/setup-dotnet@v5
       with:
-        dotnet-version: 10.0.x
+        dotnet-version: 11.0.x
+
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 26
 
     # micromamba provides current versions of Redis and Valkey.
     - uses: mamba-org/setup-micromamba@v2

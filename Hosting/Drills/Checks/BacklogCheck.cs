@@ -52,5 +52,5 @@ internal static class BacklogCheck
 
     /// <summary>Returns the change of the lowest level between the two halves of a sequence. The lowest level ignores bursts.</summary>
     private static long GetGrowth(IEnumerable<long> levels) =>
-        levels.ToArray() is { Length: > 1 } all ? all[(all.Length / 2)..].Min() - all[..(all.Length / 2)].Min() : 0;
+        levels.ToArray() is { Length: > 1 } all ? all.Skip(all.Length / 2).Min() - all.Take(all.Length / 2).Min() : 0;
 }

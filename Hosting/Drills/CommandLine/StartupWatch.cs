@@ -66,7 +66,8 @@ internal sealed class StartupWatch(DrillSetup setup, Action<string> announce)
     {
         for (var isLast = false; !isLast;)
         {
-            isLast = await Task.WhenAny(drill, Task.Delay(PollInterval, Time)).ConfigureAwait(false) == drill;
+            await drill.WaitAsync(PollInterval, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            isLast = drill.IsCompleted;
             foreach (var app in Required.Where(CanHaveCrashed))
             {
                 var problem = _states.FindProblem(app) ?? await FindHandledCrashAsync(app).ConfigureAwait(false);

@@ -22,7 +22,7 @@ internal sealed class FaultConnection : IDisposable
     {
         (Connection, Port, _identify) = (connection, port, identify);
         connection.Requests.AddTap(InspectRequest);
-        connection.Replies.AddTap(InspectReply);
+        connection.Replies.AddTap(chunk => InspectReply(chunk));
     }
 
     public RelayConnection Connection { get; }
@@ -138,7 +138,7 @@ internal sealed class FaultConnection : IDisposable
         return true;
     }
 
-    private bool InspectReply(Span<byte> chunk)
+    private bool InspectReply(ReadOnlySpan<byte> chunk)
     {
         if (Volatile.Read(ref _droppingReply) is not null && Interlocked.Exchange(ref _droppingReply, null) is { } dropping)
         {

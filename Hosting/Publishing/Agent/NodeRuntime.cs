@@ -5,7 +5,7 @@ namespace RedisTopologies.Hosting.Publishing.Agent;
 /// <summary>Describes the container that copies the .NET runtime to a volume for the nodes' agents. See <c>runtime.sh</c>.</summary>
 internal static class NodeRuntime
 {
-    public const string DefaultImage = "mcr.microsoft.com/dotnet/runtime:10.0";
+    public const string DefaultImage = "mcr.microsoft.com/dotnet/runtime:11.0";
 
     /// <summary>The path at which the runtime container and the nodes mount the volume.</summary>
     public const string Directory = "/node-runtime";

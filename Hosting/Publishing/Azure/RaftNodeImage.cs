@@ -21,7 +21,7 @@ internal static class RaftNodeImage
     /// The Dockerfile for the RaftNode binaries that ship with this package. The executable path and user match RaftNode/Dockerfile.
     /// </summary>
     private const string PackagedDockerfile = """
-        FROM mcr.microsoft.com/dotnet/aspnet:10.0
+        FROM mcr.microsoft.com/dotnet/aspnet:11.0
         COPY . /app
         RUN printf '#!/bin/sh\nexec dotnet /app/RaftNode.dll "$@"\n' >/app/RaftNode && chmod -R a+rX /app && chmod a+x /app/RaftNode
         USER 999:999
@@ -71,7 +71,7 @@ internal static class RaftNodeImage
         {
             WritePaths(context, source, Path.Combine(source, SourceDockerfile));
             context.Writer.WriteStartObject("args");
-            context.Writer.WriteString("SDK_IMAGE", "mcr.microsoft.com/dotnet/sdk:10.0");
+            context.Writer.WriteString("SDK_IMAGE", "mcr.microsoft.com/dotnet/sdk:11.0");
             context.Writer.WriteEndObject();
         }
         else

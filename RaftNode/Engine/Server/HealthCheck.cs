@@ -68,7 +68,8 @@ internal static class HealthCheck
             return new NetworkStream(Connect(settings, settings.Port), ownsSocket: true);
         }
 
-        var context = new TlsContext(new TlsFiles(settings.Tls, configuration.Snapshots.DirectoryPath), TimeProvider.System.GetUtcNow());
+        var files = new TlsFiles(settings.Tls, configuration.Snapshots.DirectoryPath);
+        var context = new TlsConfiguration(files, TimeProvider.System.GetUtcNow());
         var options = context.GetClientOptions();
 
         // Accept any certificate. The probe sends no secrets, and the configured CA might not be the one that issued the server's

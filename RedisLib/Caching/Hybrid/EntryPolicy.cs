@@ -53,7 +53,7 @@ internal readonly record struct EntryPolicy(
         var expiration = Clamp(options?.Expiration ?? defaults?.Expiration ?? DefaultExpiration, MaxExpiration);
         var local = Clamp(GetLocalExpiration(options) ?? GetLocalExpiration(defaults) ?? expiration, MaxExpiration);
         var sliding = options.GetSlidingExpiration() ?? defaults.GetSlidingExpiration() ?? TimeSpan.Zero;
-        var size = HybridCacheCompat.ReadLocalSize(options) ?? HybridCacheCompat.ReadLocalSize(defaults);
+        var size = options?.LocalSize ?? defaults?.LocalSize;
         return size < 0
             ? throw new ArgumentException("HybridCacheEntryOptions.LocalSize must not be negative.", nameof(options))
             : new(expiration, local, Clamp(sliding, MaxExpiration), options?.Flags ?? defaults?.Flags ?? None, size);

@@ -12,8 +12,7 @@ namespace RedisLib.Caching.Hybrid;
 /// <summary>
 /// A <see cref="HybridCache"/> that uses the connection's near cache as its primary cache and has the same consistency guarantees.
 /// </summary>
-/// <remarks>Create instances with <see cref="ContextOverload.CreateCache"/>, which subclasses this type for .NET 11.</remarks>
-internal partial class RedisHybridCache : HybridCache
+internal sealed partial class RedisHybridCache : HybridCache
 {
     private readonly string _topology;
     private readonly TimeProvider _clock;
@@ -50,23 +49,21 @@ internal partial class RedisHybridCache : HybridCache
         CancellationToken cancellationToken = default) =>
         GetOrComputeAsync(key, state, factory, options, tags, context: null, cancellationToken);
 
-    /// <summary>
-    /// Implements the <c>GetOrCreateAsync</c> overload added in .NET 11. <typeparamref name="TContext"/> is <c>HybridCacheEntryContext</c>.
-    /// </summary>
-    public ValueTask<T> GetOrCreateWithContextAsync<TState, TContext, T>(
+    /// <summary>Replaces the inherited implementation, whose <c>SetAsync</c> after the factory can overwrite a newer value.</summary>
+    public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
         TState state,
-        Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
-        HybridCacheEntryOptions? options,
-        IEnumerable<string>? tags,
-        CancellationToken cancellationToken)
+        Func<TState, HybridCacheEntryContext, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options = null,
+        IEnumerable<string>? tags = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(factory);
         var context = new FactoryContext(options, _options.DefaultEntryOptions);
         return GetOrComputeAsync(
             key,
             (State: state, Factory: factory, Context: context),
-            static (call, token) => call.Factory(call.State, (TContext)call.Context.Value, token),
+            static (call, token) => call.Factory(call.State, call.Context.Value, token),
             options,
             tags,
             context,

@@ -187,7 +187,7 @@ public abstract class CacheTests(Support.Topologies topologies, string client)
         using var response = await _api.Client.PostAsync(new Uri("/cache", UriKind.Relative), content);
 
         Assert.Equal(HttpStatusCode.UnsupportedMediaType, response.StatusCode);
-        var problem = JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
+        var problem = JsonElement.Parse(await response.Content.ReadAsStringAsync());
         Assert.Contains("Content-Type: application/json", Text(problem, "detail"), StringComparison.Ordinal);
     }
 

@@ -1,6 +1,5 @@
 extern alias PriceList;
 
-using System.Net.Http.Json;
 using ApiService.Tests.Support;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.Configuration;

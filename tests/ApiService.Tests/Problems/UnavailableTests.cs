@@ -186,7 +186,7 @@ public abstract class UnavailableTests(string client) : IAsyncLifetime
     }
 
     private static async Task<JsonElement> ProblemAsync(HttpResponseMessage response) =>
-        JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement;
+        JsonElement.Parse(await response.Content.ReadAsStringAsync());
 }
 
 public sealed class UnavailableTestsOverRedisLib() : UnavailableTests("RedisLib");

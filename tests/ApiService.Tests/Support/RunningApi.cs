@@ -65,6 +65,6 @@ internal sealed class RunningApi : WebApplicationFactory<Program>
             : "application/json";
         Assert.Equal(expected, response.Content.Headers.ContentType?.MediaType);
         Assert.DoesNotContain("   at ", text, StringComparison.Ordinal);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 }

@@ -5,7 +5,7 @@ using TestServers;
 
 namespace Resilience.Tests.Caches;
 
-/// <summary>Runs with HybridCache 9, 10, and 11.</summary>
+/// <summary>Runs with HybridCache 9 and 11.</summary>
 public sealed class HybridCacheTests
 {
     private static readonly HybridCacheEntryOptions RedisOnly = new() { Flags = HybridCacheEntryFlags.DisableLocalCache };

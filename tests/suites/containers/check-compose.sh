@@ -12,7 +12,7 @@ port=15180
 topologies=(master-replica sentinel cluster raft)
 
 need_dotnet
-[ -f AppHost/bin/Release/net10.0/AppHost.dll ] || build AppHost
+[ -f AppHost/bin/Release/net11.0/AppHost.dll ] || build AppHost
 
 api() { curl --fail --silent --max-time 5 --header "$(key_header)" "http://127.0.0.1:$port/$1" "${@:2}"; }
 write() { api "$1/cache" --json "{\"key\":\"$2\",\"value\":\"$2 of $1\"}"; }
@@ -34,7 +34,7 @@ tests/suites/containers/build-node-images.sh
 tests/suites/containers/build-project-images.sh RaftNode ApiService
 redis=(--Topologies:{master-replica,sentinel,cluster}:Image=redis-topologies-test --Topologies:{master-replica,sentinel}:Tag=7.0
   --Topologies:cluster:Tag=7.0-busybox "--Workloads:Defaults:RuntimeImage=$runtime_image")
-(cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" --ApiPort=$port --Images:api=apiservice-test:local \
+(cd AppHost && dotnet bin/Release/net11.0/AppHost.dll --publisher compose --output-path "$work" --ApiPort=$port --Images:api=apiservice-test:local \
   "${redis[@]}" --Topologies:raft:Image=raftnode-test --Topologies:raft:Tag=local) >"$work/log" 2>&1 || { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
 
 prepare

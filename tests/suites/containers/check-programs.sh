@@ -19,8 +19,8 @@ expand_sources() {
 
 # The recorded script of a node omits the agent.
 print_agent() {
-  sed 's/^/#runtime /' NodeAgent/bin/Release/net10.0/NodeAgent.runtimeconfig.json
-  printf '\n#agent %s\n' "$(gzip -c NodeAgent/bin/Release/net10.0/NodeAgent.dll | base64 -w0)"
+  sed 's/^/#runtime /' NodeAgent/bin/Release/net11.0/NodeAgent.runtimeconfig.json
+  printf '\n#agent %s\n' "$(gzip -c NodeAgent/bin/Release/net11.0/NodeAgent.dll | base64 -w0)"
 }
 
 tests/suites/containers/build-image.sh $BUILT_IMAGE

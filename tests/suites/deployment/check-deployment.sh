@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../../.."
 install redis-server redis-server
 install ip iproute2
 need_dotnet
-[ -f AppHost/bin/Release/net10.0/AppHost.dll ] || build AppHost
+[ -f AppHost/bin/Release/net11.0/AppHost.dll ] || build AppHost
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -27,7 +27,7 @@ if [ "${1-}" = --tls ]; then
   export certificates=$work
 fi
 publish() {
-  (cd AppHost && dotnet bin/Release/net10.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls" "$@") >"$work/log" 2>&1 ||
+  (cd AppHost && dotnet bin/Release/net11.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls" "$@") >"$work/log" 2>&1 ||
     { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
 }
 
@@ -35,7 +35,7 @@ topologies=("$@")
 [ $# -gt 0 ] || topologies=(master-replica sentinel cluster raft master-replica-on-raftnode)
 in_a_world() {
   unshare --mount --net --pid --fork --kill-child --mount-proc \
-    "tests/suites/deployment/$1" "$work/compose/nodes" "$PWD/RaftNode/bin/Release/net10.0" "${@:2}"
+    "tests/suites/deployment/$1" "$work/compose/nodes" "$PWD/RaftNode/bin/Release/net11.0" "${@:2}"
 }
 for topology in "${topologies[@]}"; do
   name=${topology%-on-raftnode}

@@ -33,7 +33,7 @@ write_solution() {
   cat >Directory.Build.props <<END
 <Project>
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable><NoWarn>ASPIRE010</NoWarn>
+    <TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable><NoWarn>ASPIRE010</NoWarn>
   </PropertyGroup>
 </Project>
 END

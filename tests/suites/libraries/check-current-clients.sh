@@ -16,4 +16,4 @@ if ! python3 -c "import redis.cache" 2>/dev/null; then
 fi
 
 build "$PWD/Libraries"
-dotnet Libraries/bin/Release/net10.0/Libraries.dll "$PWD/python/_client_side_cache.py" StackExchange.Redis redis-py
+dotnet Libraries/bin/Release/net11.0/Libraries.dll "$PWD/python/_client_side_cache.py" StackExchange.Redis redis-py

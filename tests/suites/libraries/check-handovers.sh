@@ -8,7 +8,7 @@ cd "$(dirname "$0")"
 . ../../../scripts/prerequisites.sh
 
 status=0
-check() { dotnet "$repository/tests/suites/libraries/Handovers/bin/Release/net10.0/Handovers.dll" "$@" || status=1; }
+check() { dotnet "$repository/tests/suites/libraries/Handovers/bin/Release/net11.0/Handovers.dll" "$@" || status=1; }
 
 need_dotnet
 build "$repository/tests/suites/libraries/Handovers"
@@ -20,7 +20,7 @@ check maintNotifications=Enabled
 STACKEXCHANGE_VERSION=2.13.23 build "$repository/tests/suites/libraries/Handovers"
 check
 
-install npm nodejs npm
+need_node
 (cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
 check node node/_handover.mjs ioredis
 check node node/_handover.mjs redis

@@ -7,11 +7,11 @@ cd "$(dirname "$0")"
 . ../../../scripts/prerequisites.sh
 
 need_dotnet
-install npm nodejs npm
+need_node
 install redis-cli redis-tools
 /usr/bin/python3 -c "import celery, redis" 2>/dev/null || install "the Python package celery" python3-celery python3-redis
 (cd node && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
 build "$PWD/Libraries"
 
 # Put the system Python first on the PATH, because Debian's Python packages are installed for that interpreter.
-PATH=/usr/bin:$PATH dotnet Libraries/bin/Release/net10.0/Libraries.dll "$PWD" "$@"
+PATH=/usr/bin:$PATH dotnet Libraries/bin/Release/net11.0/Libraries.dll "$PWD" "$@"

@@ -87,7 +87,7 @@ write_build_properties() {
   cat >"$1/Directory.Build.props" <<PROPS
 <Project>
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <Nullable>enable</Nullable>
     <ImplicitUsings>enable</ImplicitUsings>
     <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
@@ -113,7 +113,7 @@ CONFIG
 <Project Sdk="Microsoft.NET.Sdk.Web">
   <ItemGroup>
     $client
-    <PackageReference Include="StackExchange.Redis" Version="3.4.35" />
+    <PackageReference Include="StackExchange.Redis" Version="3.6.0" />
   </ItemGroup>
 </Project>
 PROJECT
@@ -160,9 +160,9 @@ PROJECT
   <ItemGroup>
     $testing
     $references
-    <PackageReference Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
+    <PackageReference Include="Microsoft.NET.Test.Sdk" Version="18.13.0" />
     <PackageReference Include="xunit" Version="2.9.3" />
-    <PackageReference Include="xunit.runner.visualstudio" Version="4.0.1" />
+    <PackageReference Include="xunit.runner.visualstudio" Version="4.0.2" />
   </ItemGroup>
 </Project>
 PROJECT
@@ -192,7 +192,7 @@ CODE
 check_solution() {
   build "$1"/Shop.sln*
   # Avoid 'dotnet run'. In Aspire 17 and later it launches the Aspire CLI, which manages its own certificates and directories.
-  start "$1/AppHost" dotnet bin/Release/net10.0/AppHost.dll
+  start "$1/AppHost" dotnet bin/Release/net11.0/AppHost.dll
   local deadline=$((SECONDS + 300)) api=http://localhost:$port
   expect 200 curl --silent --max-time 10 --output /dev/null --write-out '%{http_code}' --request POST "$api/orders/7?item=pen"
   expect pen curl --silent --max-time 10 "$api/orders/7"
@@ -244,9 +244,9 @@ check_restricted_solution() (
   <ItemGroup>
     <PackageVersion Include="Aspire.Hosting.Redis" Version="$oldest_aspire" />
     <PackageVersion Include="Aspire.Hosting.Testing" Version="$oldest_aspire" />
-    <PackageVersion Include="Microsoft.NET.Test.Sdk" Version="18.11.0" />
+    <PackageVersion Include="Microsoft.NET.Test.Sdk" Version="18.13.0" />
     <PackageVersion Include="xunit" Version="2.9.3" />
-    <PackageVersion Include="xunit.runner.visualstudio" Version="4.0.1" />
+    <PackageVersion Include="xunit.runner.visualstudio" Version="4.0.2" />
   </ItemGroup>
 </Project>
 PROPS

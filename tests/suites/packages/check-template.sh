@@ -26,13 +26,13 @@ create_solution() {
   # Download the templates with a restore, because 'dotnet new install' doesn't support every kind of package source.
   cat >Templates.csproj <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+  <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
   <ItemGroup><PackageDownload Include="Aspire.ProjectTemplates" Version="[$aspire]" /></ItemGroup>
 </Project>
 PROJECT
   dotnet restore Templates.csproj --packages downloads --verbosity quiet
   dotnet new install downloads/aspire.projecttemplates/*/*.nupkg "${hive[@]}" >log
-  dotnet new aspire-apphost --output AppHost --framework net10.0 --no-restore --no-update-check "${hive[@]}" >log
+  dotnet new aspire-apphost --output AppHost --framework net11.0 --no-restore --no-update-check "${hive[@]}" >log
   dotnet new web --output Api --no-https --no-restore >log
   echo "<configuration><packageSources><add key=\"redis-topologies\" value=\"$feed\" /></packageSources></configuration>" >nuget.config
   dotnet add AppHost package RedisTopologies.Hosting --version "$version" --no-restore >log

@@ -17,7 +17,7 @@ has aspire || fail "The Aspire CLI is missing: install it with 'dotnet tool inst
 install redis-server redis-server
 install curl curl
 install jq jq
-install npm nodejs npm
+need_node
 /usr/bin/python3 -c 'import redis' 2>/dev/null || install 'the Python package redis' python3-redis
 export NO_COLOR=1 ASPIRE_CLI_TELEMETRY_OPTOUT=1 ASPIRE_VERSION_CHECK_DISABLED=true features__updateNotificationsEnabled=false
 
@@ -118,7 +118,7 @@ start() {
   printf '%s\n' "$name"
   sed "s|AddRedis(\"cache\")|$1|" "$work/Program.cs" >"$solution/AppHost/Program.cs"
   build "$solution/AppHost/AppHost.csproj" >"$work/log" || fail "$(cat "$work/log")"
-  (cd "$solution/AppHost" && exec dotnet bin/Release/net10.0/AppHost.dll) >"$work/log" 2>&1 &
+  (cd "$solution/AppHost" && exec dotnet bin/Release/net11.0/AppHost.dll) >"$work/log" 2>&1 &
   apphost=$!
   wait_for $start_timeout 'a healthy topology' query 'any(.displayName == "cache" and .healthStatus == "Healthy")'
 }

@@ -63,9 +63,9 @@ internal static class SparseRegisters
 
             if (value > 0)
             {
-                foreach (ref var register in target.Slice(first, count))
+                for (var index = first; index < first + count; index++)
                 {
-                    register = Math.Max(register, (byte)value);
+                    target[index] = Math.Max(target[index], (byte)value);
                 }
             }
 

@@ -202,11 +202,11 @@ internal sealed partial class LuaThread
         }
     }
 
-    private static ref readonly LuaValue Operand(Span<LuaValue> registers, LuaValue[] constants, int index) =>
+    private static ref readonly LuaValue Operand(ReadOnlySpan<LuaValue> registers, LuaValue[] constants, int index) =>
         ref index < Instruction.FirstConstant ? ref registers[index] : ref constants[index - Instruction.FirstConstant];
 
     private static bool AreNumbers(
-        Span<LuaValue> registers, LuaValue[] constants, in Instruction instruction, out double left, out double right)
+        ReadOnlySpan<LuaValue> registers, LuaValue[] constants, in Instruction instruction, out double left, out double right)
     {
         ref readonly var first = ref Operand(registers, constants, instruction.B);
         ref readonly var second = ref Operand(registers, constants, instruction.C);
@@ -217,7 +217,7 @@ internal sealed partial class LuaThread
     /// <summary>Returns whether a value is a valid table key, meaning that it is neither nil nor NaN.</summary>
     private static bool IsKey(in LuaValue key) => !key.IsNil && !(key.IsNumber && double.IsNaN(key.Number));
 
-    private static LuaClosure CreateClosure(FunctionPrototype prototype, LuaClosure enclosing, Span<LuaValue> registers)
+    private static LuaClosure CreateClosure(FunctionPrototype prototype, LuaClosure enclosing, ReadOnlySpan<LuaValue> registers)
     {
         var boxes = new Box[prototype.Captures.Length];
         for (var i = 0; i < boxes.Length; i++)

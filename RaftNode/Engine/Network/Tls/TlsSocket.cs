@@ -16,7 +16,7 @@ namespace RaftNode.Network.Tls;
 /// <param name="context">The TLS certificates and settings.</param>
 /// <param name="role">The role of the local endpoint.</param>
 /// <param name="host">The host name to send as SNI for an outgoing connection. Empty for an incoming connection.</param>
-internal sealed class TlsSocket(INetworkSocket inner, TlsContext context, TlsRole role, string host = "") : INetworkSocket
+internal sealed class TlsSocket(INetworkSocket inner, TlsConfiguration context, TlsRole role, string host = "") : INetworkSocket
 {
     private const byte AlertRecord = 21;
     private const byte HandshakeRecord = 22;

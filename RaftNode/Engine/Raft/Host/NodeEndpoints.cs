@@ -15,13 +15,13 @@ internal sealed record NodeEndpoints(HostAndPort Peer, HostAndPort Client, IRead
     public bool IsAdvertised { get; init; }
 
     /// <inheritdoc cref="TransportSettings.Tls"/>
-    public Func<TlsContext?> Tls { get; init; } = static () => null;
+    public Func<TlsConfiguration?> Tls { get; init; } = static () => null;
 
     /// <inheritdoc cref="TransportSettings.Ports"/>
     public Func<ClientPorts> Ports { get; init; } = static () => default;
 
     /// <summary>Gets the TLS configuration for requests to the client ports of other nodes, or null to use plaintext.</summary>
-    public TlsContext? RequestTls { get; init; }
+    public TlsConfiguration? RequestTls { get; init; }
 
     public string Text => $"{Peer} {Client}";
 

@@ -18,7 +18,7 @@ internal sealed record TransportSettings
     public required ReadOnlyMemory<byte> Secret { get; init; }
 
     /// <summary>Gets a function that returns the current TLS configuration, or null if TLS is disabled.</summary>
-    public Func<TlsContext?> Tls { get; init; } = static () => null;
+    public Func<TlsConfiguration?> Tls { get; init; } = static () => null;
 
     /// <summary>Gets a function that returns this node's current client ports.</summary>
     public Func<ClientPorts> Ports { get; init; } = static () => default;

@@ -27,7 +27,7 @@ internal static class ByteText
         {
             if (Rune.DecodeFromUtf8(bytes, out var character, out var length) == OperationStatus.Done)
             {
-                text.Append(character.ToString());
+                text.Append(character);
             }
             else
             {

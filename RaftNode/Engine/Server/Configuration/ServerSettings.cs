@@ -24,7 +24,7 @@ internal sealed class ServerSettings
     public TlsSettings Tls { get; set; } = new();
 
     /// <summary>Gets or sets the TLS certificates for new connections, or null if no port uses TLS. This property is thread-safe.</summary>
-    public TlsContext? TlsContext { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public TlsConfiguration? TlsConfiguration { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>
     /// Gets or sets the non-TLS port that is advertised to clients when <c>tls-port</c> is also set (<c>raft.announce-port</c>). A value of

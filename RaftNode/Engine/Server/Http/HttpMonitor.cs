@@ -148,7 +148,9 @@ internal sealed class HttpMonitor : IDisposable
                 return;
             }
 
-            socket = _configuration.Http.UsesTls ? new TlsSocket(socket!, _configuration.Server.TlsContext!, TlsRole.AcceptsHttp) : socket;
+            socket = _configuration.Http.UsesTls
+                ? new TlsSocket(socket!, _configuration.Server.TlsConfiguration!, TlsRole.AcceptsHttp)
+                : socket;
             var token = Array.FindIndex(_exchanges, 1, static exchange => exchange is null);
             var deadline = _time.GetTimestamp() + (long)(ExchangeTimeout.TotalSeconds * _time.TimestampFrequency);
             _exchanges[token] = new HttpExchange(socket!, token, deadline);

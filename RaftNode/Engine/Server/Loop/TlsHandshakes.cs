@@ -40,7 +40,7 @@ internal sealed class TlsHandshakes(IPoller poller, ServerSettings settings, ILo
         }
 
         _next = (_next + 1) % TokenCount;
-        var (token, socket) = (FirstToken + _next, new TlsSocket(accepted, settings.TlsContext!, TlsRole.AcceptsClient));
+        var (token, socket) = (FirstToken + _next, new TlsSocket(accepted, settings.TlsConfiguration!, TlsRole.AcceptsClient));
         _pending.Add(token, (socket, accepted.RemoteAddress));
         _byAge.Enqueue((token, now + TimeoutMilliseconds));
         poller.Add(socket, token);

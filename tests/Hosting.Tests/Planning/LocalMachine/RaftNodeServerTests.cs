@@ -30,7 +30,7 @@ public sealed class RaftNodeServerTests : IDisposable
     [Fact]
     public void A_library_loaded_from_its_NuGet_package_uses_the_server_in_that_package()
     {
-        var library = Path.Combine(_folder.FullName, "lib", "net10.0", "RedisTopologies.Hosting.dll");
+        var library = Path.Combine(_folder.FullName, "lib", "net11.0", "RedisTopologies.Hosting.dll");
         var packaged = Touch("tools/RaftNode.dll");
 
         Assert.Equal(Path.GetDirectoryName(packaged), RaftNodeServer.FindPackagedDirectory("/no/such/folder", library));

@@ -104,5 +104,5 @@ public sealed class TlsFilesTests : IDisposable
         Load(new TlsSettings { Server = new("tls", certificate, key, password) });
 
     private TlsCredentials Load(TlsSettings settings) =>
-        new TlsContext(new TlsFiles(settings, Folder), TimeProvider.System.GetUtcNow()).Credentials;
+        new TlsConfiguration(new TlsFiles(settings, Folder), TimeProvider.System.GetUtcNow()).Credentials;
 }

@@ -91,7 +91,7 @@ internal sealed class AppRun
     [
         App.IsNode ? "node/apps.mjs"
             : (_applied?.Upgrade ?? App.OlderVersion) is { } version ? $"Apps/Older/bin/{version}/DrillApps.dll"
-            : "Apps/Current/bin/Release/net10.0/DrillApps.dll",
+            : "Apps/Current/bin/Release/net11.0/DrillApps.dll",
         $"--app={App.Sample}",
         $"--fix={_applied?.Name ?? App.Setup ?? "none"}",
     ];

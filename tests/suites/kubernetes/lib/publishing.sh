@@ -20,7 +20,7 @@ publish() {
 }
 
 run_publisher() {
-  (cd "${SOURCE:-$repository}/AppHost" && dotnet bin/Release/net10.0/AppHost.dll --publisher kubernetes --output-path "$work" "$@") \
+  (cd "${SOURCE:-$repository}/AppHost" && dotnet bin/Release/net11.0/AppHost.dll --publisher kubernetes --output-path "$work" "$@") \
     >"$work/publish.log" 2>&1 || { tail -n 20 "$work/publish.log" >&2 && error 'The AppHost could not publish.'; return; }
   use_test_images
   fill_secrets

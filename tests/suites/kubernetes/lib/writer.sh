@@ -21,7 +21,7 @@ exec_as_client() {
 }
 as_client() (exec_as_client "$@")
 
-writer_program=${WRITER:-$kubernetes_tests/Writer/bin/Release/net10.0/Writer}
+writer_program=${WRITER:-$kubernetes_tests/Writer/bin/Release/net11.0/Writer}
 
 start_writer() {
   save_client_environment || return

@@ -3,10 +3,7 @@
 
 latest_release() { "$repository/scripts/release/latest.sh"; }
 
-build_release() {
-  git -C "$repository" archive "$release" | tar --extract --directory "$1"
-  (. "$repository/scripts/prerequisites.sh" && build "$1/AppHost")
-}
+build_release() { "$repository/scripts/release/build.sh" "$release" "$1" AppHost; }
 
 deploy_release() {
   local release

@@ -18,7 +18,7 @@ internal sealed record Product(string Checkout, string Output)
     public static async Task<Product> BuildAsync(string checkout)
     {
         var project = $"{Repository}/tests/suites/operations/AppHost";
-        var inputs = Directory.GetFiles($"{checkout}/Hosting/bin/Release/net10.0", "*.dll", SearchOption.AllDirectories)
+        var inputs = Directory.GetFiles($"{checkout}/Hosting/bin/Release/net11.0", "*.dll", SearchOption.AllDirectories)
             .Concat(Directory.GetFiles(project));
         var version = Hash([checkout, .. inputs.Order().Select(file => $"{File.GetLastWriteTimeUtc(file).Ticks}")]);
         var product = new Product(checkout, $"{Repository}/artifacts/operations/products/{version}");

@@ -75,7 +75,7 @@ internal sealed record Options
         _ => throw new FormatException($"'{arguments[0]}' isn't an option, or its value is missing."),
     };
 
-    private static string FindBuild(string checkout) => Directory.Exists($"{checkout}/Hosting/bin/Release/net10.0")
+    private static string FindBuild(string checkout) => Directory.Exists($"{checkout}/Hosting/bin/Release/net11.0")
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(checkout))
         : throw new FormatException($"{checkout} has no Release build of Hosting.");
 

@@ -20,7 +20,7 @@ internal sealed class PeerClient : IDisposable
 
     /// <summary>Connects to a node, and performs the TLS handshake unless <paramref name="tls"/> is null.</summary>
     /// <exception cref="AuthenticationException">The TLS handshake failed or didn't complete.</exception>
-    public async Task ConnectAsync(HostAndPort address, TlsContext? tls, TimeSpan timeout, CancellationToken cancellation)
+    public async Task ConnectAsync(HostAndPort address, TlsConfiguration? tls, TimeSpan timeout, CancellationToken cancellation)
     {
         _stream = new NetworkStream(await OpenSocketAsync(address, timeout, cancellation), ownsSocket: true);
         if (tls is null)

@@ -54,7 +54,7 @@ internal sealed class PeerRequest<T>(Credentials credentials, string[] command, 
     public bool RequiresSamePassword { get; init; }
 
     /// <summary>Gets the TLS configuration for connections, or null to use plaintext.</summary>
-    public TlsContext? Tls { get; init; }
+    public TlsConfiguration? Tls { get; init; }
 
     /// <summary>Tries each address in turn until one succeeds, all of them return permanent errors, or the timeout expires.</summary>
     public async Task<PeerResult<T>> SendAsync(

@@ -35,7 +35,9 @@ internal sealed class TargetConnection(
     /// </summary>
     public void Connect(string host, int port)
     {
-        var tls = settings.Tls.Cluster ? settings.TlsContext ?? throw new IOException("tls-cluster requires tls-port to be set") : null;
+        var tls = settings.Tls.Cluster
+            ? settings.TlsConfiguration ?? throw new IOException("tls-cluster requires tls-port to be set")
+            : null;
         var failure = "";
         foreach (var address in Resolve(host).OrderBy(address => address.AddressFamily))
         {

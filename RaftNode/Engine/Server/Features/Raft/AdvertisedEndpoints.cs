@@ -27,8 +27,8 @@ internal static class AdvertisedEndpoints
         {
             IsAdvertised = group.Address.Length > 0 || group.ClientAddress.Length > 0,
             HasHost = host is not null || group.Address.Length > 0,
-            Tls = () => server.TlsContext,
-            RequestTls = server.PrefersTls ? server.TlsContext : null,
+            Tls = () => server.TlsConfiguration,
+            RequestTls = server.PrefersTls ? server.TlsConfiguration : null,
             Ports = () => server is { Port: > 0, Tls.Port: > 0 } ? GetPorts(server) : default,
         };
     }

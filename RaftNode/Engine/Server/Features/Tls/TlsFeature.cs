@@ -28,7 +28,7 @@ internal sealed class TlsFeature : Feature
 
     private static IEnumerable<(string Name, object Value)> Info(ServerContext server)
     {
-        if (server.Settings.TlsContext?.Credentials.Server.Certificate is { } certificate)
+        if (server.Settings.TlsConfiguration?.Credentials.Server.Certificate is { } certificate)
         {
             var left = certificate.NotAfter.ToUniversalTime() - server.Time.GetUtcNow().UtcDateTime;
             yield return ("tls_port", server.Settings.Tls.Port);

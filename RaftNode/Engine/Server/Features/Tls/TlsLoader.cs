@@ -7,10 +7,10 @@ using RaftNode.Telemetry.Logging;
 
 namespace RaftNode.Server.Features.Tls;
 
-/// <summary>Keeps <see cref="ServerSettings.TlsContext"/> up to date with the TLS settings and certificate files.</summary>
+/// <summary>Keeps <see cref="ServerSettings.TlsConfiguration"/> up to date with the TLS settings and certificate files.</summary>
 internal sealed class TlsLoader(ServerCore server)
 {
-    private Task<TlsContext?>? _reload;
+    private Task<TlsConfiguration?>? _reload;
     private long _checkedAt;
     private string? _loggedError;
 
@@ -57,7 +57,7 @@ internal sealed class TlsLoader(ServerCore server)
             Complete(done);
         }
 
-        if (_reload is null && server.Settings.TlsContext is { } current
+        if (_reload is null && server.Settings.TlsConfiguration is { } current
             && interval > TimeSpan.Zero && server.Time.GetElapsedTime(_checkedAt) >= interval)
         {
             _checkedAt = server.Time.GetTimestamp();
@@ -65,13 +65,13 @@ internal sealed class TlsLoader(ServerCore server)
         }
     }
 
-    private Task<TlsContext?> ReadIfChangedAsync(TlsFiles used) => Task.Run(() =>
+    private Task<TlsConfiguration?> ReadIfChangedAsync(TlsFiles used) => Task.Run(() =>
     {
         var files = new TlsFiles(used.Settings, used.BaseDirectory);
-        return files.HasSameContent(used) ? null : new TlsContext(files, server.Time.GetUtcNow());
+        return files.HasSameContent(used) ? null : new TlsConfiguration(files, server.Time.GetUtcNow());
     });
 
-    private void Complete(Task<TlsContext?> reload)
+    private void Complete(Task<TlsConfiguration?> reload)
     {
         var error = reload.Exception?.InnerException!.Message;
         if (error is null && reload.Result is { } renewed)
@@ -86,7 +86,7 @@ internal sealed class TlsLoader(ServerCore server)
         _loggedError = error;
     }
 
-    private TlsContext? Read(ServerConfiguration configuration)
+    private TlsConfiguration? Read(ServerConfiguration configuration)
     {
         var settings = configuration.Server.Tls;
         var connectsToPeers = configuration.Raft.IsEnabled && configuration.Server.PrefersTls;
@@ -105,12 +105,12 @@ internal sealed class TlsLoader(ServerCore server)
         return verifies && files.CaFiles.Count == 0
             ? throw new TlsException("Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or "
                 + $"tls-auth-clients are enabled{(connectsToPeers ? ", or when a Raft node has port set to 0" : "")}!")
-            : new TlsContext(files, server.Time.GetUtcNow());
+            : new TlsConfiguration(files, server.Time.GetUtcNow());
     }
 
-    private void Use(TlsContext? context)
+    private void Use(TlsConfiguration? context)
     {
-        server.Settings.TlsContext = context;
+        server.Settings.TlsConfiguration = context;
         if (context?.Credentials.Server.Certificate is { } certificate)
         {
             server.Log.CertificatesLoaded(certificate.Subject, certificate.SerialNumber, $"{certificate.NotAfter.ToUniversalTime():u}");

@@ -1,7 +1,7 @@
 # This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.
 services:
   "0-node-runtime":
-    image: mcr.microsoft.com/dotnet/runtime:10.0
+    image: mcr.microsoft.com/dotnet/runtime:11.0
     user: "0"
     entrypoint:
       - /bin/sh

@@ -147,7 +147,7 @@ spec:
           command:
             - /bin/sh
             - /topology/_runtime.sh
-          image: mcr.microsoft.com/dotnet/runtime:10.0
+          image: mcr.microsoft.com/dotnet/runtime:11.0
           resources:
             requests:
               cpu: "100m"

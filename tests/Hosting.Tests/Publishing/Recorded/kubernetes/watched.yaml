@@ -278,7 +278,7 @@ spec:
           command:
             - /bin/sh
             - /topology/_runtime.sh
-          image: mcr.microsoft.com/dotnet/runtime:10.0
+          image: mcr.microsoft.com/dotnet/runtime:11.0
           resources:
             requests:
               cpu: "100m"
@@ -583,7 +583,7 @@ spec:
           command:
             - /bin/sh
             - /topology/_runtime.sh
-          image: mcr.microsoft.com/dotnet/runtime:10.0
+          image: mcr.microsoft.com/dotnet/runtime:11.0
           resources:
             requests:
               cpu: "100m"

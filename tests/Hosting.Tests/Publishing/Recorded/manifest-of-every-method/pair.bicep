@@ -133,7 +133,7 @@ resource pair_apps 'Microsoft.App/containerApps@2025-07-01' = [for (node, index)
         {
           // A new share is owned by root, so change its owner to the server's user. Then copy the runtime for the agent.
           name: 'runtime'
-          image: 'mcr.microsoft.com/dotnet/runtime:10.0'
+          image: 'mcr.microsoft.com/dotnet/runtime:11.0'
           command: ['/bin/sh', '-c', 'chown 999:999 /data && exec /bin/sh /topology/_runtime.sh']
           resources: { cpu: json('0.25'), memory: '0.5Gi' }
           volumeMounts: nodeMounts

@@ -4,7 +4,7 @@ namespace RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 
 /// <summary>The base class for tests that run against both Microsoft's HybridCache and RedisLib's implementation.</summary>
 /// <remarks>
-/// HybridCache9.Tests and HybridCache11.Tests compile this directory against their own versions of Microsoft's packages. Tests that check
+/// HybridCache9.Tests also compiles this directory, against the oldest supported version of Microsoft's package. Tests that check
 /// <see cref="IsRedisLib"/> cover the differences listed in docs/reference/aspnet.md.
 /// </remarks>
 public abstract class ContractSuite(Implementation implementation) : IAsyncLifetime

@@ -12,7 +12,7 @@ internal sealed record Image(string[] Mounts, string[] Variables)
         [
             "/usr:/usr", "/etc:/etc", "/dev:/dev", $"{Deployment.Work}/shims:/shims", $"{RuntimeSource}:{RuntimeTarget}",
             $"{Path.GetDirectoryName(world.ServerDirectory)}:/server", $"{Path.GetDirectoryName(Processes.Dotnet)}:/dotnet",
-            .. world.IsRaft ? [$"{product.Checkout}/RaftNode/bin/Release/net10.0:/app"] : Array.Empty<string>(),
+            .. world.IsRaft ? [$"{product.Checkout}/RaftNode/bin/Release/net11.0:/app"] : Array.Empty<string>(),
         ],
         ["PATH=/shims:/server/bin:/usr/bin", "DOTNET_ROOT=/dotnet"]);
 

@@ -73,7 +73,7 @@ internal sealed class FollowerProxy(ProxyConnections connections, RaftView group
     public bool TryForward(Session session, Command command, in RespRequest request, RespWriter reply)
     {
         var (client, leader) = (RaftSession.Get(session), group.Leader!);
-        var tls = server.Settings.PrefersTls ? server.Settings.TlsContext : null;
+        var tls = server.Settings.PrefersTls ? server.Settings.TlsConfiguration : null;
         if (client.Proxy is { } earlier && !earlier.CanReuse(leader, needsTls: tls is not null))
         {
             if (!earlier.IsIdle)

@@ -52,7 +52,7 @@ internal sealed class ProxyConnection(Session session, Member leader, ServerCore
     public required HostAndPort Address { get; init; }
 
     /// <summary>Gets the TLS context, or null for a plaintext connection.</summary>
-    public required TlsContext? Tls { get; init; }
+    public required TlsConfiguration? Tls { get; init; }
 
     /// <summary>Gets a task that resolves the leader's host name to IP addresses.</summary>
     public required Task<IPAddress[]> Addresses { get; init; }

@@ -26,7 +26,7 @@ internal sealed class ProxyConnections(ServerCore server) : IDisposable
 
     public int PendingCount => _open.Sum(static connection => connection.IsOpen ? connection.Exchange.PendingCount : 0);
 
-    public ProxyConnection Open(Session session, Member leader, HostAndPort address, TlsContext? tls)
+    public ProxyConnection Open(Session session, Member leader, HostAndPort address, TlsConfiguration? tls)
     {
         _open.Add(new(session, leader, server, Statistics) { Address = address, Tls = tls, Addresses = _resolver.Resolve(address.Host) });
         return _open[^1];

@@ -25,7 +25,7 @@ internal sealed class MasterConnection
     {
         _server = server;
         Units = new UnitReader(Input);
-        var tls = usesTls ? server.Settings.TlsContext ?? ReadCertificates(server) : null;
+        var tls = usesTls ? server.Settings.TlsConfiguration ?? ReadCertificates(server) : null;
         var socket = server.Machine.Network.BeginConnect(address);
 
         // A Raft group connects to a master only to import its data. A standalone replica treats its master as a peer, as in Redis.
@@ -106,7 +106,7 @@ internal sealed class MasterConnection
     }
 
     /// <summary>Loads the TLS certificates on demand, because a server without <c>tls-port</c> doesn't load them at startup.</summary>
-    private static TlsContext ReadCertificates(ServerContext server) =>
+    private static TlsConfiguration ReadCertificates(ServerContext server) =>
         new(new TlsFiles(server.Settings.Tls, Path.GetFullPath(server.Configuration.Snapshots.DirectoryPath)), server.Time.GetUtcNow());
 
     private void Watch(Readiness wanted)

@@ -1,13 +1,11 @@
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
-using RedisLib;
-using RedisLib.IntegrationTests.Caching.Hybrid;
 using RedisLib.IntegrationTests.Caching.Hybrid.Contract;
 using TestServers;
 using static Microsoft.Extensions.Caching.Hybrid.HybridCacheEntryFlags;
 
-namespace HybridCache11.Tests;
+namespace RedisLib.IntegrationTests.Caching.Hybrid;
 
 /// <summary>
 /// Contract tests for the features added in HybridCache 11: factories that take a <see cref="HybridCacheEntryContext"/>, and

@@ -1,8 +1,7 @@
 using Microsoft.Extensions.Caching.Hybrid;
-using Resilience.Tests.Caches;
 using TestServers;
 
-namespace HybridCache11.Tests;
+namespace Resilience.Tests.Caches;
 
 /// <summary>Tests the resilience package with the overloads that HybridCache 11 adds, whose factories receive a context.</summary>
 public sealed class ContextOverloadTests

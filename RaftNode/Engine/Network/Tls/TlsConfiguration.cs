@@ -11,17 +11,17 @@ using RedisTopologies.Shared.CertificateFiles;
 namespace RaftNode.Network.Tls;
 
 /// <summary>
-/// Holds validated TLS settings and certificates, and can be used from any thread. A configuration change creates a new context, while
+/// Holds validated TLS settings and certificates, and can be used from any thread. A change creates a new instance, while
 /// existing connections keep using the old one.
 /// </summary>
-internal sealed class TlsContext
+internal sealed class TlsConfiguration
 {
     private readonly (OpenSslContext Accepting, OpenSslContext Dialing)? _openSsl;
     private SslStreamOptions? _options;
 
     /// <summary>Creates a context after validating the TLS files and settings.</summary>
     /// <exception cref="TlsException">A setting or file is invalid.</exception>
-    public TlsContext(TlsFiles files, DateTimeOffset now)
+    public TlsConfiguration(TlsFiles files, DateTimeOffset now)
     {
         try
         {
