@@ -126,6 +126,12 @@ internal sealed class Election
             return new Decision.Wait($"waiting for {chosen.Name} to receive the last writes of its primary");
         }
 
+        // A node that was down needs time to learn of the replicas that joined meanwhile, and one of them may have the missing writes.
+        if (!HasReachedFloor(chosen) && chosen.Name != Ballot.Primary && !IsOverdue)
+        {
+            return new Decision.Wait($"waiting for a node that has the writes that {chosen.Name} has missed");
+        }
+
         if (Ballot.Primary is not { } name || Find(name) is { Copy.State: not CopyState.Unfit })
         {
             // The newest claim may have failed, and must not hide a primary that the voters still follow.

@@ -34,6 +34,9 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     private string? _source;
     private (string OwnerId, string Shard)? _reportedShard;
 
+    /// <summary>The last failover in the view. It keeps a copy in its shard even if the agents never elected the winner.</summary>
+    private (string WinnerId, string? Loser)? _failover;
+
     /// <summary>The ID of the master that the last survey was about.</summary>
     private string? _surveyedOwner;
 
@@ -78,7 +81,13 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
         View = _node.Host.ParseView(reply.AsString(), _node.Endpoint);
         Myself = View.First(one => one.Flags.Contains("myself"));
+        var previous = Owner;
         Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
+        if (previous is { Slots.Count: > 0 } && Owner is not null && Owner.Id != previous.Id && Owner.Slots.SequenceEqual(previous.Slots))
+        {
+            _failover = (Owner.Id, GetName(previous));
+        }
+
         ForgetSettledSource();
         _members = FindMembers();
         _voters = Owner is { Slots.Count: > 0 } ? GetNames(one => one.Slots.Count > 0) : _members;
@@ -103,7 +112,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         var claimant = copy.Shard is null ? null : ballots[copy.Shard].Primary;
         return owner == _node.Name && copy.Shard is not null ? copy.Shard
             : _reportedShard is var (reportedOwner, shard) && reportedOwner == ownerId ? shard
-            : claimant is not null && (claimant == owner || copy.Source == owner) ? copy.Shard!
+            : claimant is not null && (claimant == owner || copy.Source == owner || _failover == (ownerId, copy.Source)) ? copy.Shard!
             : ownerId;
     }
 

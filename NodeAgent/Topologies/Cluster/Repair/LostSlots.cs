@@ -20,12 +20,17 @@ internal sealed record LostSlots(IReadOnlyList<SlotRange> Ranges, bool HasReplic
         bool IsOld(string? id) => id is not null && absent.GetValueOrDefault(id) == name;
         var entries = survey.Servers.SelectMany(server => server.Report.Nodes).ToList();
         var owners = entries.FindAll(entry => IsOld(entry.Id) && entry.Slots.Count > 0);
-        var ranges = owners.SelectMany(owner => owner.Slots).Except(entries.Where(entry => !IsOld(entry.Id)));
 
-        // A replica's copy is gone too if its node has responded with another ID.
-        bool MayHaveData(ClusterNode replica) =>
-            absent.GetValueOrDefault(replica.Id) is not { } holder || (survey.Find(holder) is null && !acceptsLoss);
-        var hasReplica = entries.Exists(entry => owners.Exists(owner => owner.Id == entry.MasterId) && MayHaveData(entry));
+        // A copy is gone if its node has responded with another ID.
+        bool MayHaveData(ClusterNode entry) =>
+            absent.GetValueOrDefault(entry.Id) is not { } holder || (survey.Find(holder) is null && !acceptsLoss);
+        bool HasReplica(ClusterNode owner) => entries.Exists(entry => entry.MasterId == owner.Id && MayHaveData(entry));
+        var hasReplica = owners.Exists(HasReplica);
+
+        // A node that was down during a failover can still list an earlier owner, whose data is gone as well.
+        bool IsSuperseded(ClusterNode entry) =>
+            owners.Exists(owner => owner.ConfigEpoch > entry.ConfigEpoch) && !MayHaveData(entry) && !HasReplica(entry);
+        var ranges = owners.SelectMany(owner => owner.Slots).Except(entries.Where(entry => !IsOld(entry.Id) && !IsSuperseded(entry)));
 
         // An unreachable node may have received some of the slots, and would delete their keys if this node reclaimed them.
         var isGone = owners.TrueForAll(owner => acceptsLoss ? owner.IsSuspected : owner.HasFailed);

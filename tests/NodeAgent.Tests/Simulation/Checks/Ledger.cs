@@ -124,9 +124,9 @@ internal sealed class Ledger(World world)
         var known = world.Nodes.Except([lost]).Where(node => node.LastCrash is null || node.Redis is { Replication.HasSynchronized: true });
         foreach (var (index, shard) in _shards.Where(shard => shard.Value.Primary?.Node == lost))
         {
-            // Any of the crashed replicas can be promoted, but a node without data can't.
-            var crashed = world.Nodes.Except(known).Where(node => node != lost && GetCopy(node)?.Shard == index);
-            var atRisk = crashed.SelectMany(node => FindMissing(shard, [node])).Intersect(FindMissing(shard, known)).ToList();
+            // Any replica can be promoted, but a node without data can't.
+            var replicas = world.Nodes.Where(node => node != lost && GetCopy(node)?.Shard == index);
+            var atRisk = replicas.SelectMany(node => FindMissing(shard, [node])).Intersect(FindMissing(shard, known)).ToList();
             atRisk.ForEach(write => write.Excuse = "only crashed replicas had it");
         }
 
@@ -198,8 +198,9 @@ internal sealed class Ledger(World world)
         return [.. missing];
     }
 
-    private static Write? GetCopy(SimulatedNode node) =>
-        node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data : RedisStorage.ReadFiles(node);
+    private static Write? GetCopy(SimulatedNode node) => node.Disk.Find("is-removed") is not null ? null
+        : node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data
+        : RedisStorage.ReadFiles(node);
 
     private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
 
