@@ -85,13 +85,14 @@ public sealed class PublicationTests
     {
         using var application = new PublishedApp();
 
-        var files = await application.PublishAsync("compose", builder =>
+        var exception = await Assert.ThrowsAsync<DistributedApplicationException>(() => application.PublishAsync("compose", builder =>
         {
             builder.AddRedisReplication("cache");
             builder.AddContainer("proxy", "nginx").WithBindMount("nginx.conf", "/etc/nginx/nginx.conf");
-        });
+        }));
 
-        Assert.DoesNotContain("compose/docker-compose.yaml", files.Keys);
+        Assert.Contains("proxy has a bind mount", exception.Message, StringComparison.Ordinal);
+        Assert.False(File.Exists(application.GetPath("compose/docker-compose.yaml")));
     }
 
     [Fact]

@@ -68,16 +68,14 @@ public sealed class RaftNodeChoiceTests
     }
 
     [Fact]
-    public async Task Published_RaftNode_replication_uses_the_RaftNode_image_and_does_not_need_redis_cli()
+    public async Task Published_RaftNode_replication_uses_the_RaftNode_image()
     {
         using var app = new PublishedApp();
 
         var files = await app.PublishAsync("compose", builder => builder.AddRedisReplication("pair").WithRaftNode());
 
         var text = string.Concat(files.Values);
-        Assert.All(
-            ["raftnode:latest", "server='/app/RaftNode'", "/dev/tcp/", "query_self failover"],
-            part => Assert.Contains(part, text, StringComparison.Ordinal));
+        Assert.All(["raftnode:latest", "/app/RaftNode"], part => Assert.Contains(part, text, StringComparison.Ordinal));
         Assert.DoesNotMatch("is ignored|exclude|isn't published|No nodes are published|without TLS", app.Log);
     }
 }

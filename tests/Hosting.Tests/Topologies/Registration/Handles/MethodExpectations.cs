@@ -9,7 +9,7 @@ using Any = Aspire.Hosting.ApplicationModel.IResourceBuilder<Aspire.Hosting.Appl
 // The table includes experimental and obsolete methods.
 #pragma warning disable ASPIRECERTIFICATES001, ASPIRECOMPUTE003, ASPIREDOCKERFILEBUILDER001, ASPIREEXTENSION001, ASPIREMCP001, CS0618
 #pragma warning disable ASPIREPERSISTENCE001, ASPIREPIPELINES001, ASPIREPIPELINES003, ASPIREPROBES001, ASPIREPROCESSCOMMAND001
-#pragma warning disable ASPIREPROJECTS001, ASPIRETERMINAL001, ASPIRECOMMAND001
+#pragma warning disable ASPIREPROJECTS001, ASPIRETERMINAL001, ASPIRECOMMAND001, ASPIRERESOURCETRAITS001
 
 namespace Hosting.Tests.Topologies.Registration.Handles;
 
@@ -68,6 +68,11 @@ internal static class MethodExpectations
             .Works(p => p.HasCommand("repl") && p.DataNodesHave<ResourceCommandAnnotation>(command => command.Name == "repl")),
         ["WithIconName"] = OnAny(r => r.WithIconName("Star"))
             .Works(p => p.Topology.Annotations.OfType<ResourceIconAnnotation>().Last().IconName == "Star"),
+        ["WithDisplayOrder"] = OnAny(r => r.WithDisplayOrder(7)).Works(p => HasAnnotation(p, "DisplayOrder")),
+        ["WithResourceTypeDisplayName"] = OnAny(r => r.WithResourceTypeDisplayName("Own"))
+            .Works(p => HasAnnotation(p, "ResourceTypeDisplayName")),
+        ["WithTags"] = OnAny(r => r.WithTags("own")).Works(p => HasAnnotation(p, "Trait")),
+        ["WithTrait"] = OnAny(r => r.WithTrait("team", "own")).Works(p => HasAnnotation(p, "Trait")),
         ["WithInitialState"] = OnAny(r => r.WithInitialState(State("Own")))
             .Works(p => p.Topology.Annotations.OfType<ResourceSnapshotAnnotation>().Last().InitialSnapshot.State?.Text == "Own"),
         ["WithHidden"] = OnAny(r => r.WithHidden()).Works(p => p.Has<HiddenAnnotation>() && p.DataNodesHave<HiddenAnnotation>()),
@@ -231,6 +236,9 @@ internal static class MethodExpectations
 
     private static bool IsPersistent(PreparedTopology p) =>
         p.Topology.CreatePlan().Directory.IsPersistent && p.Topology.Nodes.All(node => NodeLifetime.IsPersistent(node));
+
+    private static bool HasAnnotation(PreparedTopology p, string name) =>
+        p.Has<object>(annotation => annotation.GetType().Name == $"{name}Annotation");
 
     private static bool IsRelated(PreparedTopology p) =>
         p.Has<ResourceRelationshipAnnotation>(relation => relation.Resource.Name == "other");
