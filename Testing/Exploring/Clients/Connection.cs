@@ -40,8 +40,9 @@ internal sealed class Connection(Client client, INetworkSocket socket, int token
     public bool IsWatching => Watched.Count > 0 || Held.Any(request => request.Name == "WATCH");
 
     /// <summary>Gets a value indicating whether the held commands can be set aside, which excludes transactions.</summary>
+    /// <remarks>StackExchange.Redis sends <c>INFO</c> by itself after a <c>READONLY</c> error.</remarks>
     public bool CanPark => !IsBlocked && !IsWatching && Held.All(request => request is { UsesData: true, Call: not null, Name: not "EXEC" }
-        or { Name: "PING" or "SCRIPT" or "SELECT" });
+        or { Name: "PING" or "SCRIPT" or "SELECT" or "INFO" });
 
     /// <summary>Gets the keys that the connection is watching.</summary>
     public HashSet<Key> Watched { get; } = [];
