@@ -27,7 +27,7 @@ expect() {
 
 write_solution() {
   local aspire client
-  aspire=$(sed -n 's|.*<AspireVersion>\(.*\)<.*|\1|p' "$repository/Directory.Packages.props")
+  aspire=$(sed -n 's|.*<MinimumAspireVersion>\(.*\)<.*|\1|p' "$repository/Directory.Packages.props")
   client=$(sed -n 's|.*"StackExchange.Redis" Version="\(.*\)".*|\1|p' "$repository/Directory.Packages.props")
   sed "s|<clear/>|&<add key=\"feed\" value=\"$feed\"/>|" /home/dev/nuget.config >nuget.config
   cat >Directory.Build.props <<END
