@@ -11,6 +11,9 @@ public sealed class DashboardPage(IPage page, Uri login)
     /// </summary>
     private const float ClickTimeoutMilliseconds = 10_000;
 
+    /// <summary>The time to wait for a menu to close before the click on its item is considered lost, in milliseconds.</summary>
+    private const float MenuTimeoutMilliseconds = 3_000;
+
     private const int MaxClicks = 3;
 
     public IPage Page => page;
@@ -36,16 +39,75 @@ public sealed class DashboardPage(IPage page, Uri login)
         return dashboard;
     }
 
-    /// <summary>Locates a resource's row in the resources table.</summary>
-    public ILocator Row(string resource) => page.Locator($"td[title$=': {resource}']").Locator("..");
+    /// <summary>Locates a resource's row in the resource list.</summary>
+    public ILocator Row(string resource) => ResourceLink(resource).Locator("..");
 
-    /// <summary>Locates an instrument in the tree on the metrics page.</summary>
-    public ILocator Instrument(string name) => page.Locator($"fluent-tree-item[title='{name}']");
+    /// <summary>Locates a resource's link. The list can also have a telemetry source with the same name, which has no depth.</summary>
+    private ILocator ResourceLink(string resource) =>
+        page.GetByRole(AriaRole.Link, Named(resource)).And(page.Locator("[data-resource-depth]"));
 
-    public ILocator State(string resource) => Row(resource).Locator("td[col-index='2']");
+    /// <summary>Locates a resource's state indicator, which is a colored dot with the state in its tooltip.</summary>
+    private ILocator State(string resource) => Row(resource).Locator(".resource-row-meta-state");
+
+    /// <summary>Locates a resource's state indicator if it shows the specified state.</summary>
+    public ILocator InState(string resource, string state) => State(resource).And(page.Locator($"[data-tooltip='{state}']"));
+
+    /// <summary>Locates a resource's state indicator if it shows any state except the specified one.</summary>
+    public ILocator NotInState(string resource, string state) => State(resource).And(page.Locator($":not([data-tooltip='{state}'])"));
+
+    /// <summary>Waits until a resource has exactly the specified state. For example, "Running (Degraded)" isn't "Running".</summary>
+    public Task ExpectStateAsync(string resource, string state) =>
+        Assertions.Expect(State(resource)).ToHaveAttributeAsync("data-tooltip", state);
 
     /// <summary>Locates the display text of a node's URL, which starts with the node's role.</summary>
-    public ILocator Link(string node) => Row(node).Locator("td[col-index='5']");
+    public ILocator Link(string node) => Row(node).Locator(".resource-row-endpoints");
+
+    /// <summary>Locates the button of a highlighted command in a resource's row.</summary>
+    public ILocator CommandButton(string resource, string command) => page.GetByRole(AriaRole.Button, Named($"{command} {resource}"));
+
+    /// <summary>Hides a resource's children. The button for this appears only while the pointer is over the row.</summary>
+    public async Task CollapseAsync(string resource)
+    {
+        await Row(resource).HoverAsync();
+        await Row(resource).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Toggle nesting" }).ClickAsync();
+    }
+
+    /// <summary>Opens a resource's overview and expands its properties, because only the first ten are shown initially.</summary>
+    public async Task OpenPropertiesAsync(string resource)
+    {
+        await ResourceLink(resource).ClickAsync();
+        await Properties.GetByRole(AriaRole.Row).First.WaitForAsync();
+        var more = Properties.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = " more" });
+        if (await more.IsVisibleAsync())
+        {
+            await more.ClickAsync();
+        }
+    }
+
+    /// <summary>Locates the name of a property in a resource's overview.</summary>
+    public ILocator Property(string name) => Properties.GetByText(name, new LocatorGetByTextOptions { Exact = true });
+
+    private ILocator Properties => page.GetByRole(AriaRole.Region, Named("Properties"));
+
+    /// <summary>Locates an instrument's card on the metrics page.</summary>
+    public ILocator Instrument(string name) =>
+        page.GetByRole(AriaRole.Link).Filter(new LocatorFilterOptions { Has = ExactText(name) });
+
+    /// <summary>Opens an instrument's graph from the metrics page.</summary>
+    public async Task OpenInstrumentAsync(string name)
+    {
+        await Instrument(name).ClickAsync();
+        await page.GetByRole(AriaRole.Heading, Named(name)).WaitForAsync();
+    }
+
+    /// <summary>Waits until the selected instrument's graph has a line.</summary>
+    /// <remarks>On a busy machine, the dashboard sometimes doesn't draw the graph, so this method reloads the page and retries.</remarks>
+    public Task ExpectGraphAsync() => RetryAsync("no-graph", _ => page.Locator(".js-plotly-plot .scatterlayer path").First
+        .WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached, Timeout = ClickTimeoutMilliseconds }));
+
+    /// <summary>Locates a tag value in the filters of the selected instrument.</summary>
+    public ILocator MetricFilter(string value) => page.GetByRole(AriaRole.Tabpanel)
+        .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = value, Exact = true });
 
     /// <summary>Selects a command from a resource's menu and retries until the expected element appears.</summary>
     /// <remarks>
@@ -70,30 +132,57 @@ public sealed class DashboardPage(IPage page, Uri login)
                 }
             }
 
-            await Row(resource).Locator("fluent-button[aria-label='Actions']")
+            await page.GetByRole(AriaRole.Button, Named($"Actions for {resource}"))
                 .ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
             if (isNested)
             {
                 await MenuItem("Commands").HoverAsync(new LocatorHoverOptions { Timeout = ClickTimeoutMilliseconds });
             }
 
-            await MenuItem(command).ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+            await ClickMenuItemAsync(command);
             await effect.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds });
         });
 
-    private ILocator MenuItem(string name) => page.GetByRole(AriaRole.Menuitem, new PageGetByRoleOptions { Name = name, Exact = true });
+    /// <summary>Clicks an item in the open menu and retries until the menu closes.</summary>
+    /// <remarks>The dashboard recreates the items of an open menu several times per second and ignores a click on an old item.</remarks>
+    private async Task ClickMenuItemAsync(string name)
+    {
+        var closed = new LocatorWaitForOptions { State = WaitForSelectorState.Hidden, Timeout = MenuTimeoutMilliseconds };
+        for (var attempt = 1; ; attempt++)
+        {
+            await MenuItem(name).ClickAsync(new LocatorClickOptions { Timeout = ClickTimeoutMilliseconds });
+            try
+            {
+                await MenuItem(name).WaitForAsync(closed);
+                return;
+            }
+            catch (TimeoutException) when (attempt < MaxClicks)
+            {
+                // The menu is still open, so the click was lost.
+            }
+        }
+    }
+
+    private ILocator MenuItem(string name) => page.GetByRole(AriaRole.Menuitem, Named(name));
+
+    private ILocator ExactText(string text) => page.GetByText(text, new PageGetByTextOptions { Exact = true });
+
+    private static PageGetByRoleOptions Named(string name) => new() { Name = name, Exact = true };
 
     /// <summary>Gets the Yes button in a command's confirmation dialog.</summary>
-    public ILocator Yes => page.Locator("fluent-dialog").GetByText("Yes", new LocatorGetByTextOptions { Exact = true });
+    public ILocator Yes => page.GetByRole(AriaRole.Button, Named("Yes"));
 
     private ILocator Spans => page.GetByRole(AriaRole.Region, new PageGetByRoleOptions { Name = "Trace detail" }).GetByRole(AriaRole.Row);
+
+    /// <summary>Locates the row of an attribute in the details of the selected span.</summary>
+    public ILocator SpanAttribute(string name) => page.GetByRole(AriaRole.Row, new PageGetByRoleOptions { Name = name });
 
     /// <summary>Waits until the selected trace has exactly one span with the specified name and resource.</summary>
     /// <remarks>The dashboard can miss spans that arrive while it opens a trace, so this method reloads the page and retries.</remarks>
     public async Task ExpectSpanAsync(string name, string resource)
     {
         var span = Spans.Filter(new LocatorFilterOptions { HasText = name })
-            .Filter(new LocatorFilterOptions { Has = page.GetByText(resource, new PageGetByTextOptions { Exact = true }) });
+            .Filter(new LocatorFilterOptions { Has = ExactText(resource) });
         await RetryAsync("no-span", _ => span.First.WaitForAsync(new LocatorWaitForOptions { Timeout = ClickTimeoutMilliseconds }));
         await Assertions.Expect(span).ToHaveCountAsync(1);
     }

@@ -32,7 +32,7 @@ public sealed class DashboardTests(SharedRun run)
 
         foreach (var resource in Resources)
         {
-            await Assertions.Expect(dashboard.State(resource)).ToHaveAttributeAsync("title", "Running");
+            await dashboard.ExpectStateAsync(resource, "Running");
         }
 
         await dashboard.ScreenshotAsync("resources");
@@ -43,7 +43,7 @@ public sealed class DashboardTests(SharedRun run)
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
 
-        await Assertions.Expect(dashboard.State("api")).ToHaveAttributeAsync("title", "Running");
+        await dashboard.ExpectStateAsync("api", "Running");
         await Assertions.Expect(dashboard.Page.GetByText("No trusted development certificate")).ToHaveCountAsync(0);
     }
 
@@ -51,8 +51,9 @@ public sealed class DashboardTests(SharedRun run)
     public async Task Collapsing_a_topology_hides_its_nodes()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
+        await Assertions.Expect(dashboard.Row("cluster-1")).ToBeVisibleAsync();
 
-        await dashboard.Row("cluster").Locator("fluent-button[aria-label='Toggle nesting']").ClickAsync();
+        await dashboard.CollapseAsync("cluster");
 
         await Assertions.Expect(dashboard.Row("cluster-1")).ToHaveCountAsync(0);
     }
@@ -80,10 +81,10 @@ public sealed class DashboardTests(SharedRun run)
 
         var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
         await dashboard.ExpectSpanAsync("POST /{mode}/cache", "api");
-        await dashboard.OpenSpanAsync("SET", detail: dashboard.Page.GetByText("db.operation.name").First);
+        await dashboard.OpenSpanAsync("SET", detail: dashboard.SpanAttribute("db.operation.name"));
 
         var port = ((string)response["servedBy"]!).Split(':')[^1];
-        await Assertions.Expect(dashboard.Page.GetByText(port).First).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.SpanAttribute("network.peer.port")).ToContainTextAsync(port);
         await dashboard.ScreenshotAsync($"trace-{mode}");
     }
 
@@ -92,23 +93,24 @@ public sealed class DashboardTests(SharedRun run)
     {
         using var api = run.AppHost.CreateApiClient();
         using var written = await api.PostAsJsonAsync("cluster/cache", new { key = "measured", value = "twice" });
-        var dashboard = await OpenAsync("/metrics/resource/api/meter/RedisLib/instrument/db.client.operation.duration");
+        var dashboard = await OpenAsync("/metrics/resource/api");
 
-        await Assertions.Expect(dashboard.Page.GetByText("http.server.request.duration").First).ToBeVisibleAsync();
-        await Assertions.Expect(dashboard.Page.GetByText("db.client.operation.duration").First).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.Instrument("http.server.request.duration")).ToBeVisibleAsync();
+        await dashboard.OpenInstrumentAsync("db.client.operation.duration");
+        await dashboard.ExpectGraphAsync();
         await dashboard.ScreenshotAsync("metrics");
     }
 
     [Theory]
     [InlineData("sentinel", "Topology", "Keys", "Memory", "Operations per second")]
     [InlineData("raft-1", "Role", "Term", "Commit index", "Keys")]
-    public async Task The_details_pane_shows_the_key_properties_of_a_resource(string resource, params string[] names)
+    public async Task The_overview_shows_the_key_properties_of_a_resource(string resource, params string[] names)
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-        await dashboard.Row(resource).GetByText(resource, new LocatorGetByTextOptions { Exact = true }).ClickAsync();
+        await dashboard.OpenPropertiesAsync(resource);
         foreach (var name in names)
         {
-            await Assertions.Expect(dashboard.Page.GetByText(name, new PageGetByTextOptions { Exact = true }).First).ToBeVisibleAsync();
+            await Assertions.Expect(dashboard.Property(name)).ToBeVisibleAsync();
         }
     }
 
@@ -116,9 +118,9 @@ public sealed class DashboardTests(SharedRun run)
     public async Task Server_metrics_are_listed_under_the_topology_name()
     {
         var dashboard = await OpenAsync("/metrics/resource/sentinel");
-        await dashboard.Instrument("redis.operations").ClickAsync();
+        await dashboard.OpenInstrumentAsync("redis.operations");
         await Assertions.Expect(dashboard.Page.GetByText("processed per second")).ToBeVisibleAsync();
-        await Assertions.Expect(dashboard.Page.GetByText("sentinel-3", new PageGetByTextOptions { Exact = true }).First).ToBeVisibleAsync();
+        await Assertions.Expect(dashboard.MetricFilter("sentinel-3")).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -129,10 +131,10 @@ public sealed class DashboardTests(SharedRun run)
         using var read = await api.GetAsync("raft-node/cache?key=measured");
         Assert.Equal("twice", (string)JsonNode.Parse(await read.Content.ReadAsStringAsync())!["value"]!);
         var dashboard = await OpenAsync($"/metrics/resource/{RaftNode}");
-        await dashboard.Instrument("raftnode.commands").ClickAsync();
+        await dashboard.OpenInstrumentAsync("raftnode.commands");
 
         await Assertions.Expect(dashboard.Page.GetByText("calls, by command").First).ToBeVisibleAsync();
-        await Assertions.Expect(dashboard.Page.Locator(".js-plotly-plot .scatterlayer path").First).ToBeAttachedAsync();
+        await dashboard.ExpectGraphAsync();
         await dashboard.ScreenshotAsync("raftnode-metrics");
     }
 
@@ -143,7 +145,7 @@ public sealed class DashboardTests(SharedRun run)
         var (trace, _) = await WriteInTraceAsync(api, "raft-node/cache");
 
         var dashboard = await DashboardPage.OpenTraceAsync(run.Browser, run.AppHost.DashboardLogin, trace);
-        await dashboard.OpenSpanAsync(RaftNode, detail: dashboard.Page.GetByText("raftnode.client.id").First);
+        await dashboard.OpenSpanAsync(RaftNode, detail: dashboard.SpanAttribute("raftnode.client.id"));
 
         await dashboard.ScreenshotAsync("raftnode-trace");
     }
@@ -183,7 +185,7 @@ public sealed class DashboardTests(SharedRun run)
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
         var before = await MasterAsync(dashboard);
 
-        await dashboard.Row("sentinel").Locator("fluent-button[title*='replica to primary']").ClickAsync();
+        await dashboard.CommandButton("sentinel", "Fail over").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("replica");
         Assert.NotEqual(before, await MasterAsync(dashboard));
@@ -200,15 +202,15 @@ public sealed class DashboardTests(SharedRun run)
         await dashboard.RunCommandAsync(killed, "Kill", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
-        await Assertions.Expect(dashboard.State(killed)).Not.ToHaveAttributeAsync("title", "Running");
+        await Assertions.Expect(dashboard.NotInState(killed, "Running")).ToBeAttachedAsync();
         await Eventually.Is(async () => await MasterAsync(dashboard) != killed, TimeSpan.FromSeconds(30));
         await dashboard.ScreenshotAsync("killed");
 
-        await dashboard.RunCommandAsync(killed, "Start", effect: dashboard.Row(killed).Locator("td[col-index='2'][title='Running']"));
+        await dashboard.RunCommandAsync(killed, "Start", effect: dashboard.InState(killed, "Running"));
 
         await Assertions.Expect(dashboard.Link(killed)).ToContainTextAsync("replica");
-        await Assertions.Expect(dashboard.State(killed)).ToHaveAttributeAsync("title", "Running");
-        await Assertions.Expect(dashboard.State("sentinel")).ToHaveAttributeAsync("title", "Running");
+        await dashboard.ExpectStateAsync(killed, "Running");
+        await dashboard.ExpectStateAsync("sentinel", "Running");
     }
 
     [Fact]
@@ -237,7 +239,7 @@ public sealed class DashboardTests(SharedRun run)
         var before = await LeaderAsync(dashboard);
         await dashboard.ScreenshotAsync("raft");
 
-        await dashboard.Row("raft").Locator("fluent-button[title*='follower to primary']").ClickAsync();
+        await dashboard.CommandButton("raft", "Transfer leader").ClickAsync();
 
         await Assertions.Expect(dashboard.Link(before)).ToContainTextAsync("follower");
         Assert.NotEqual(before, await LeaderAsync(dashboard));
@@ -251,22 +253,20 @@ public sealed class DashboardTests(SharedRun run)
     {
         const string spare = "raft-4";
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);
-        var waiting = dashboard.Row(spare).Locator("td[col-index='2'][title='Resource is not configured to start automatically.']");
-        await Assertions.Expect(waiting).ToHaveCountAsync(1);
+        await dashboard.ExpectStateAsync(spare, "Not started");
 
-        await dashboard.RunCommandAsync(
-            "raft", "Add node", effect: dashboard.Row(spare).Locator("td[col-index='2']:not([title^='Resource is not'])"), isNested: true);
+        await dashboard.RunCommandAsync("raft", "Add node", effect: dashboard.NotInState(spare, "Not started"), isNested: true);
 
         await Assertions.Expect(dashboard.Link(spare)).ToContainTextAsync("follower");
-        await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
+        await dashboard.ExpectStateAsync("raft", "Running");
         await dashboard.ScreenshotAsync("node-added");
 
         await dashboard.RunCommandAsync(spare, "Remove node", effect: dashboard.Yes, isNested: true);
         await dashboard.Yes.ClickAsync();
 
-        await Assertions.Expect(dashboard.State(spare)).ToHaveAttributeAsync("title", "Executable is no longer running.");
+        await dashboard.ExpectStateAsync(spare, "Finished");
         await Assertions.Expect(dashboard.Link(spare)).Not.ToContainTextAsync("follower");
-        await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
+        await dashboard.ExpectStateAsync("raft", "Running");
         await dashboard.ScreenshotAsync("node-removed");
     }
 
@@ -287,7 +287,7 @@ public sealed class DashboardTests(SharedRun run)
         await dashboard.RunCommandAsync(
             cutOff, "Heal", effect: dashboard.Link(cutOff).Filter(new LocatorFilterOptions { HasText = "follower" }), isNested: true);
 
-        await Assertions.Expect(dashboard.State("raft")).ToHaveAttributeAsync("title", "Running");
+        await dashboard.ExpectStateAsync("raft", "Running");
     }
 
     private Task<DashboardPage> OpenAsync(string path) => DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin, path);
