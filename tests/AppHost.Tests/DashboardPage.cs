@@ -101,7 +101,7 @@ public sealed class DashboardPage(IPage page, Uri login)
     }
 
     /// <summary>Waits until the selected instrument's graph has a line.</summary>
-    /// <remarks>On a busy machine, the dashboard sometimes doesn't draw the graph, so this method reloads the page and retries.</remarks>
+    /// <remarks>The page sometimes fails with an unhandled error before it draws the graph, so this method reloads it.</remarks>
     public Task ExpectGraphAsync() => RetryAsync("no-graph", _ => page.Locator(".js-plotly-plot .scatterlayer path").First
         .WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached, Timeout = ClickTimeoutMilliseconds }));
 
