@@ -13,7 +13,7 @@ public sealed class GroupEvictionTests
     public async Task Only_the_leader_evicts_keys_and_followers_apply_its_deletions()
     {
         await using var group = await RaftGroupServers.FormAsync(
-            3, "--maxmemory", $"{LimitBytes}", "--maxmemory-policy", "allkeys-lru", "--raft.election-timeout", "2000",
+            3, "--maxmemory", $"{LimitBytes}", "--maxmemory-policy", "allkeys-lru", "--raft.election-timeout", "5000",
             "--enable-debug-command", "yes");
         var first = await group.LeaderAsync();
         Assert.Empty(await FillAsync(first, 0));
