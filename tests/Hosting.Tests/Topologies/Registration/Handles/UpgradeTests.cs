@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Hosting.Tests.Publishing;
 using RedisLib;
+using RedisTopologies.Hosting.Model.Configuration;
 
 namespace Hosting.Tests.Topologies.Registration.Handles;
 
@@ -145,7 +146,11 @@ public sealed class UpgradeTests
             builder.AddRedis("existing").WithReplication(topology => topology.PublishAsConnectionString())));
 
         Assert.Equal(expected.Keys.Order(StringComparer.Ordinal), actual.Keys.Order(StringComparer.Ordinal));
-        Assert.All(expected, file => Assert.Equal(file.Value, actual[file.Key]));
+
+        // An upgraded resource keeps Aspire's default image, which can be newer than that of a topology.
+        var aspire = TestApplication.NewBuilder().AddRedis("cache").Resource.Annotations.OfType<ContainerImageAnnotation>().Single();
+        Assert.All(expected, file => Assert.Equal(
+            file.Value.Replace($"{TopologySettings.RedisImage}", $"redis:{aspire.Tag}", StringComparison.Ordinal), actual[file.Key]));
 
         static void AddApp(IDistributedApplicationBuilder builder, params IResourceBuilder<IResourceWithConnectionString>[] references)
         {
