@@ -13,6 +13,25 @@ public sealed class RepairTests
     private readonly ScriptedCluster _cluster = new ScriptedCluster()
         .Agree(Line("a", 1, "slave", "", "b"), Line("b", 2, "master", "0-99"), Line("c", 3, "master", "100-16383"));
 
+    [Theory]
+    [InlineData("0-99", "shard")]
+    [InlineData("0-16383", "winner")]
+    public async Task A_copy_stays_in_its_shard_only_if_a_new_master_has_exactly_the_slots_of_the_old_one(string slots, string expected)
+    {
+        _cluster.Volume["ballots-v1"] = "shard shard\nballot shard 1002 n-2\n";
+        _cluster.Volume["record-v1"] = "1002 n-2 5 confirmed aof stopped";
+        _cluster.Volume[Manifest] = "";
+        var rules = new ClusterRules(_cluster.Node);
+        var shard = new Shard(_cluster.Node, rules, () => throw new NotSupportedException());
+        await shard.Copy.RestoreAsync();
+        await rules.RefreshAsync();
+
+        _cluster.Agree(Line("a", 1, "slave", "", "winner"), Line("b", 2, "master"), Line("winner", 3, "master", slots));
+        await rules.RefreshAsync();
+
+        Assert.Equal(expected, rules.GetShard(shard.Copy, shard.Ballots));
+    }
+
     [Fact]
     public async Task A_healthy_node_sends_nothing_after_its_first_check()
     {

@@ -22,6 +22,7 @@ public sealed class SlotRecoveryTests
     [InlineData($"{Third} 10-19 [20-<-old]", $"{Named} 0-99", "0-9 20-99")]
     [InlineData($"{Named} 0-99", "old :0@0 master,noaddr - 0 0 1 disconnected 0-99", "0-99")]
     [InlineData($"{Named} 0-99", $"{Third} 0-99", "")]
+    [InlineData($"{Named} 0-99", "earlier fd00::2:6379@16379,n-2 master,fail - 0 0 0 disconnected 0-99", "0-99")]
     [InlineData($"{Named} 0-99", Replica, "0-99")]
     [InlineData($"{Named} 0-99", "old fd00::1:6379@16379 master,fail? - 0 0 1 disconnected 0-99", "wait")]
     [InlineData($"{Named} 0-99", "c fd00::3:6379@16379,n-3 slave old 0 0 1 connected", "wait")]

@@ -198,7 +198,8 @@ internal sealed class Ledger(World world)
         return [.. missing];
     }
 
-    private static Write? GetCopy(SimulatedNode node) => node.Disk.Find("is-removed") is not null ? null
+    private static Write? GetCopy(SimulatedNode node) =>
+        node.Disk.Find("is-removed") is not null || node.Redis is { HasUndatedData: true } ? null
         : node.Redis is { HasLoaded: true, IsLoading: false } server ? server.Data
         : RedisStorage.ReadFiles(node);
 

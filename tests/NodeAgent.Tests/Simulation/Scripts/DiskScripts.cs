@@ -61,6 +61,18 @@ public sealed class DiskScripts
         }, seeds: 6);
 
     [Fact]
+    public void An_outdated_replica_waits_for_the_detection_time_if_its_primary_has_lost_its_disk() => RunLossy([SentinelPair], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        replica.StopAndWait();
+        world.Wait(3000);
+        primary.Kill(restartAfter: 0);
+        primary.LoseDisk();
+        replica.Start();
+        Assert.False(world.Scheduler.RunUntil(replica.IsPrimary, world.Options.DetectionTime / 2), "the replica was promoted at once");
+    });
+
+    [Fact]
     public void A_node_without_files_does_not_outrank_an_old_snapshot() =>
         RunLossy([Replication with { Durability = Durability.Snapshots }], world =>
         {

@@ -19,6 +19,7 @@ internal sealed class RedisServer : Server
     private long _pauseEnd;
     private long? _shutdownDeadline;
     private bool _isExiting;
+    private Write? _undated;
 
     public RedisServer(SimulatedNode node, IEnumerable<string> configuration, Action<ServerExit> exited)
         : base(node, configuration, exited) =>
@@ -43,6 +44,9 @@ internal sealed class RedisServer : Server
     public int Priority => Get("replica-priority", 100);
 
     public string AnnouncedHost => Get("replica-announce-ip", Node.Address);
+
+    /// <summary>Gets a value indicating whether the server is a replica that has only a snapshot that a crash left behind.</summary>
+    public bool HasUndatedData => _undated is not null && _undated == Data && Replication is { IsMaster: false, State: not LinkState.Up };
 
     public bool IsPaused => Now < _pauseEnd || _shutdownDeadline is not null || _isExiting;
 
@@ -78,6 +82,7 @@ internal sealed class RedisServer : Server
             }
 
             Scheduler.Log(Process.Name, $"loaded {Data}");
+            _undated = Storage.IsAofOn || Node.HasFinalSnapshot ? null : Data;
             (HasLoaded, Node.HasFinalSnapshot) = (true, false);
             Replication.Restore(loaded);
             Cluster?.Start();
