@@ -24,6 +24,9 @@ internal sealed class Ledger(Deployment deployment)
     /// <summary>The time after a fault within which a writer can still receive a reply that the primary had sent before it.</summary>
     private static readonly TimeSpan ReplyDelay = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The time for which a new replica can receive no writes. Redis waits for its first acknowledgment.</summary>
+    private static readonly TimeSpan StreamDelay = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Write> _writes = [];
     private readonly Queue<string> _deletable = [];
@@ -72,10 +75,10 @@ internal sealed class Ledger(Deployment deployment)
         }
     }
 
-    /// <summary>Returns the writes since the last audit that a node acknowledged, and that one of its replicas has.</summary>
+    /// <summary>Returns the recent writes that a node acknowledged, and that one of its replicas has.</summary>
     private async Task<HashSet<Write>> FindReplicatedAsync(string primary)
     {
-        var recent = Select(write => write.Node == primary && write.Time > _lastAudit);
+        var recent = Select(write => write.Node == primary && write.Time > _lastAudit - StreamDelay);
         string[][] commands = [["READONLY"], .. recent.Select(write => new[] { "EXISTS", write.Key })];
         var copies = await Task.WhenAll(deployment.Servers.Except([primary]).Select(node => deployment.QueryAllAsync(node, commands)));
 
@@ -87,9 +90,9 @@ internal sealed class Ledger(Deployment deployment)
     /// <summary>Creates the excuse for the writes that a primary hadn't replicated. Call this just after killing or pausing it.</summary>
     public async Task ExcuseUnreplicatedAsync(string primary)
     {
-        var (time, lastAudit) = (Wait.Now, _lastAudit);
+        var (time, since) = (Wait.Now, _lastAudit - StreamDelay);
         var replicated = await FindReplicatedAsync(primary);
-        Add(new Excuse(primary, time, write => write.Time > lastAudit && write.Time < time + ReplyDelay && !replicated.Contains(write)));
+        Add(new Excuse(primary, time, write => write.Time > since && write.Time < time + ReplyDelay && !replicated.Contains(write)));
         Log.Write($"the replicas of {primary} have {replicated.Count} of its recent writes");
     }
 
