@@ -1,3 +1,4 @@
+using NodeAgent.Core.Messages;
 using NodeAgent.Core.Shards;
 using NodeAgent.Topologies.Cluster;
 using NodeAgent.Topologies.Cluster.Repair;
@@ -30,6 +31,19 @@ public sealed class RepairTests
         await rules.RefreshAsync();
 
         Assert.Equal(expected, rules.GetShard(shard.Copy, shard.Ballots));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task A_master_that_knows_no_replica_resumes_only_with_a_majority_of_the_masters(int replies, bool mayResume)
+    {
+        _cluster.Agree(Line("a", 1, "master", "0-9"), Line("b", 2, "master", "10-99"), Line("c", 3, "master", "100-16383"));
+        var rules = new ClusterRules(_cluster.Node);
+        await rules.RefreshAsync();
+        NodeStatus[] statuses = [.. Enumerable.Range(1, replies).Select(number => new NodeStatus($"n-{number}", _cluster.Address))];
+
+        Assert.Equal(mayResume, rules.GetPromotionBlocker(statuses, isForced: false) is null);
     }
 
     [Fact]
