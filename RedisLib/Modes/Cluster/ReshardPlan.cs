@@ -79,7 +79,7 @@ internal sealed class ReshardPlan
             : null;
     }
 
-    /// <summary>Gives an empty master a new epoch if it has the same epoch as an owner and the owner can't detect that.</summary>
+    /// <summary>Gives a master a new epoch if the others have recorded a wrong one, and the cluster can't correct that itself.</summary>
     /// <remarks>
     /// A replica announces its master's epoch, and other nodes never lower the epoch that they have recorded. After the replica becomes a
     /// master, they can therefore have a higher epoch for it than its own, and Redis doesn't resolve a collision with it.
@@ -88,9 +88,15 @@ internal sealed class ReshardPlan
     {
         var hidden = _up.Find(node => node is { SlotCount: 0, Myself: { MasterId: null } myself } && _owners.Exists(owner =>
             owner.Myself!.ConfigEpoch == myself.ConfigEpoch
-            && owner.Nodes.Any(seen => seen.Id == myself.Id && seen.MasterId is null && seen.ConfigEpoch > myself.ConfigEpoch)));
+            && owner.Nodes.Any(seen => seen.Id == myself.Id && seen.MasterId is null && seen.ConfigEpoch > myself.ConfigEpoch)))
+            ?? _owners.Find(IsOverrated);
         return hidden is null ? null : new($"giving {hidden.Endpoint} a new epoch", [ClusterStep.Create(hidden.Endpoint, "BUMPEPOCH")]);
     }
+
+    /// <summary>Returns whether another master has a higher epoch for an owner. Its slots are undisputed, so a bump takes none.</summary>
+    private bool IsOverrated(ClusterNodeReport owner) => _down.Count == 0 && IsCovered && CloseSlots() is null
+        && _up.Exists(node => node.Myself!.MasterId is null && node.Nodes.Any(seen =>
+            seen.Id == owner.Myself!.Id && seen.ConfigEpoch > owner.Myself.ConfigEpoch && seen.Slots.SequenceEqual(owner.Myself.Slots)));
 
     /// <summary>Waits until every slot has a master, and the masters have distinct epochs and know each other's.</summary>
     /// <remarks>

@@ -78,6 +78,35 @@ public sealed class ReshardPlanTests
         Assert.Equal(fits, node.Fits(incoming * Mebibyte, largestKey * Mebibyte, NodeUsage.PlannedPercent));
     }
 
+    [Theory]
+    [InlineData(1, "0-99", null)]
+    [InlineData(2, "0-99", "BUMPEPOCH")]
+    [InlineData(2, "0-49", null)]
+    public void An_owner_gets_a_new_epoch_if_another_master_has_recorded_a_higher_one(int epoch, string slots, string? command)
+    {
+        const string First = "a 10.0.0.1:6379@16379", Second = "b 10.0.0.2:6379@16379";
+        ClusterNodeReport[] reports =
+        [
+            Report(1, $"{First} myself,master - 0 0 1 connected 0-99\n{Second} master - 0 0 2 connected 100-16383"),
+            Report(2, $"{First} master - 0 0 {epoch} connected {slots}\n{Second} myself,master - 0 0 2 connected 100-16383"),
+        ];
+        var specification = new TopologySpecification
+        {
+            Mode = RedisMode.Cluster,
+            DataNodes = [.. reports.Select(one => new TopologyNode(one.Endpoint, 16379))],
+        };
+
+        var step = new ReshardPlan(specification, reports, []).NextBack([]);
+
+        Assert.Equal(command, (step as ReshardStep.Run)?.Commands.Single(one => one.Node == reports[0].Endpoint).Arguments[0]);
+
+        static ClusterNodeReport Report(int number, string view)
+        {
+            var endpoint = new RedisEndpoint($"10.0.0.{number}", 6379);
+            return new(endpoint, InfoReply.Parse("cluster_state:ok"), ClusterNodesReply.Parse(view, endpoint), null, null);
+        }
+    }
+
     private static async Task<string> PlanAsync(SimulatedCluster cluster, int shards, SimulatedNode[] leaving)
     {
         var plan = new ReshardPlan(
