@@ -164,7 +164,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Requires a majority for a master too, because its view may lack the replica that has replaced it.</summary>
     public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
         HasOutdatedFiles?.Invoke(Myself!) == true ? "removing the keys of its former shard from its files"
-        : Myself!.MasterId is not null && Owner is not { Slots.Count: > 0 } ? "waiting for the primary of this node, which has no hash slots"
+        : Myself!.MasterId is not null && Owner is not { Slots.Count: > 0 }
+            ? "waiting for the primary of this node, which has no hash slots"
         : !isForced && _voters.Count(name => replies.Any(reply => reply.Name == name)) * 2 <= _voters.Count
             ? "waiting for a majority of the primaries to respond"
         : null;
