@@ -22,11 +22,11 @@ internal sealed class KubernetesApi(Uri server, string account, Action<string> l
     /// <summary>The maximum size of a response, which is more than the API stores for one object.</summary>
     private const int MaxResponseBytes = 4 * 1024 * 1024;
 
-    /// <summary>The time for a request. A node waits for two of them before it stops.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(4);
-
     private HttpClient? _client;
     private string? _authority;
+
+    /// <summary>Gets the time for a request. A node waits for two of them before it stops.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(4);
 
     private string Namespace => field ??= File.ReadAllText(Path.Combine(account, "namespace")).Trim();
 

@@ -21,7 +21,7 @@ public sealed class SidecarTests : IDisposable
     public SidecarTests()
     {
         _server = new(_directory.Path);
-        _api = new(_server.Address, _directory.Path, _log.Enqueue);
+        _api = new(_server.Address, _directory.Path, _log.Enqueue) { RequestTimeout = Eventually.DefaultDeadline };
         _files = new(_directory.Path);
         _server.Objects[Servers] = """{"metadata":{"annotations":{"redis-topologies/replicas-per-shard":"1"}},"spec":{"replicas":6}}""";
     }
