@@ -10,6 +10,9 @@ internal sealed class ExperimentTopology(RunningTopology topology)
     /// <summary>The interval between polls, which is the resolution of the role changes in a timeline.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>How long a primary that is expected to be running can miss polls on a busy machine.</summary>
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10);
+
     public RedisTopologyResource Resource => topology.Resource;
 
     public string Name => topology.Name;
@@ -50,6 +53,18 @@ internal sealed class ExperimentTopology(RunningTopology topology)
            let replicas = description.Nodes.Where(node => node.Role == NodeRole.Replica && node.MasterEndpoint == primary.Endpoint)
            select new Shard(GetName(primary), [.. replicas.Select(GetName)], primary.Slots),
     ];
+
+    /// <summary>Polls a topology that is expected to be healthy, and returns its shards. Waits for a node that has stalled.</summary>
+    public async Task<IReadOnlyList<Shard>> PollShardsAsync(CancellationToken cancellationToken)
+    {
+        var description = await Controller.PollAsync(cancellationToken).ConfigureAwait(false);
+        for (var start = Time.GetTimestamp(); description.Health == TopologyHealth.Unhealthy && Time.GetElapsedTime(start) < StallTimeout;)
+        {
+            description = await Controller.Observer.NextAsync(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+
+        return GetShards(description);
+    }
 
     /// <summary>Returns the nodes that vote on a Redis failover: the sentinels if there are any, and otherwise the primaries.</summary>
     public IReadOnlyList<string> GetVoters() =>

@@ -117,7 +117,7 @@ internal sealed partial class WriteCheck<T>
     private async Task<WarmUp> WarmUpAsync(CancellationToken cancellationToken)
     {
         await WaitForAcknowledgmentAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-        var shards = topology.GetShards(await topology.Controller.PollAsync(cancellationToken).ConfigureAwait(false));
+        var shards = await topology.PollShardsAsync(cancellationToken).ConfigureAwait(false);
         var activity = await topology.Activity.SampleAsync(shards.Select(shard => shard.Primary), cancellationToken).ConfigureAwait(false);
         var start = _recorder.Now;
         await Task.Delay(options.WarmUp, _time, cancellationToken).ConfigureAwait(false);

@@ -78,7 +78,7 @@ internal sealed class ScenarioContext(RunningTopology topology, DrillServers ser
     /// <summary>Returns the current shards, starting with the one that has received the most traffic from the apps.</summary>
     public async Task<IReadOnlyList<Shard>> GetShardsAsync() => servers.IsCopy
         ? [new Shard(servers.Primaries[0], [], [])]
-        : [.. new ExperimentTopology(topology).GetShards(await topology.Controller.PollAsync(token).ConfigureAwait(false))
+        : [.. (await new ExperimentTopology(topology).PollShardsAsync(token).ConfigureAwait(false))
             .OrderByDescending(shard => clients.GetSentBytes(shard.Primary))];
 
     public async ValueTask DisposeAsync()
