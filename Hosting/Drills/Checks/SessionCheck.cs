@@ -8,8 +8,8 @@ internal static class SessionCheck
     /// <summary>The phrase by which reports recognize this warning and give it priority.</summary>
     public const string Failure = "session commands failed";
 
-    /// <summary>The time to allow after a response for the session to be saved and sampled, in seconds.</summary>
-    private const double Margin = 2 * AppSample.Interval;
+    /// <summary>The time to allow after a response for the session to be saved, in seconds.</summary>
+    private const double SaveTime = 0.5;
 
     public static IEnumerable<CheckResult> Run(Trial trial) =>
         from command in trial.App.Commands
@@ -17,15 +17,18 @@ internal static class SessionCheck
         from sender in trial.Timeline.Apps
         where sender.Name == command.App
         where sender.Keys.Any(key => key.Library == RedisLibrary.Session && key.Pattern == command.Signal.Pattern)
-        where !trial.Baseline.First.GetRequests(command.Request).Any(result => Lacks(sender, command.Signal, result))
-        where trial.Whole.GetRequests(command.Request)
-            .Any(result => result.End + Margin <= trial.Now && Lacks(sender, command.Signal, result))
+        where !trial.Baseline.First.GetRequests(command.Request).Any(result => Lacks(sender, command.Signal, result, trial.Now))
+        where trial.Whole.GetRequests(command.Request).Any(result => Lacks(sender, command.Signal, result, trial.Now))
         select CheckResult.Warning(
             $"session of {sender.Name}",
             $"{sender.Name} returned successful responses while its {Failure}. Users can see an empty cart, or lose a "
             + "change without an error. Check ISession.IsAvailable, and call CommitAsync before you report success.");
 
     /// <summary>Determines whether a request succeeded although the specified command never succeeded during the request.</summary>
-    private static bool Lacks(AppTimeline sender, Signal signal, RequestResult result) =>
-        result.IsSuccess && !sender.GetPeriod(result.Start, result.End + Margin).Has(signal);
+    /// <remarks>A command is counted in the next sample, which can be late on a busy machine.</remarks>
+    private static bool Lacks(AppTimeline sender, Signal signal, RequestResult result, double now) =>
+        result.IsSuccess
+        && sender.Samples.Find(sample => sample.Time >= result.End + SaveTime) is { } last
+        && last.Time <= now
+        && !sender.GetPeriod(result.Start, last.Time).Has(signal);
 }

@@ -251,5 +251,22 @@ public sealed class CheckTests
         Assert.Equal(DrillOutcome.Passed, drill.Control(seconds: 60).Result.Outcome);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_late_sample_neither_hides_nor_invents_a_session_failure(bool fails)
+    {
+        var save = new Signal(SignalKind.Write, "HMSET", "*");
+        var app = SimulatedDrill.App("api") with { Commands = [new("GET /", "api", save)], Keys = [new("*", "*", RedisLibrary.Session)] };
+        Behavior Saving(double time) => new() { Other = (save, fails && time < 0 ? 0 : 1) };
+        var drill = new SimulatedDrill(Saving, app).Trial(Saving);
+
+        // Two seconds pass without a sample, either in the baseline or in the fault.
+        var stall = fails ? 3 : 13;
+        app.Samples.RemoveAll(sample => sample.Time > stall && sample.Time < stall + 2);
+
+        Assert.Equal(fails, drill.Report.Harms.Any(harm => harm.Contains("session commands failed", StringComparison.Ordinal)));
+    }
+
     private static AppSample Has(ConnectionCounts connections) => new(0) { Connections = connections };
 }

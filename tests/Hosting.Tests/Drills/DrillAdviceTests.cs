@@ -38,7 +38,8 @@ public sealed class DrillAdviceTests
         var report = await DrillAsync([("shop", ["session"])], ["/cart"], DrillScenario.FullMemory);
 
         Assert.Equal(0, report.Results.Single().Impact!.Requests.Single().Failed);
-        Message.Names(Assert.Single(report.Harms), "shop", "session commands failed");
+        Assert.True(report.Harms.Count == 1, $"{report}");
+        Message.Names(report.Harms[0], "shop", "session commands failed");
     }
 
     private static async Task<DrillReport> DrillAsync(
