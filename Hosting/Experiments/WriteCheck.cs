@@ -1,6 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Network.Faults;
 using static RedisTopologies.Hosting.Experiments.CheckLimits;
 
 namespace RedisTopologies.Hosting.Experiments;
@@ -60,6 +61,15 @@ internal sealed partial class WriteCheck<T>(
             throw CreateUnhealthyFailure("before the check");
         }
 
+        // A write that fails while its client reconnects has an unknown outcome, which could hide a duplicate.
+        var check = fault.Definition.Network?.Invoke(topology.Name) is NetworkFault.DropReply
+            ? topology.Controller.Faults.DecryptDuringAsync(() => CheckAsync(cancellationToken), cancellationToken)
+            : CheckAsync(cancellationToken);
+        return await check.ConfigureAwait(false);
+    }
+
+    private async Task<(WriteReport Report, T Before, T After)> CheckAsync(CancellationToken cancellationToken)
+    {
         var before = await _reader.ReadSettledAsync(_ => false, "before the fault", cancellationToken).ConfigureAwait(false);
         var writer = new CheckWriter(write, data.GetFirstId(before), _recorder, options, _time);
         var target = options.SkipControl ? null : await RunControlAsync(writer, before, cancellationToken).ConfigureAwait(false);

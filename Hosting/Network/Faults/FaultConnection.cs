@@ -50,9 +50,10 @@ internal sealed class FaultConnection : IDisposable
     /// <summary>Gets or sets a value indicating whether the relay decrypts the connection.</summary>
     public bool IsDecrypted { get; set; }
 
-    /// <summary>Gets a value indicating whether a fault needs to read the requests, but they are encrypted.</summary>
-    public bool NeedsDecryption =>
-        Port.IsTls && !IsDecrypted && Array.Exists(_onRequests, active => active.Fault is NetworkFault.DropReply);
+    /// <summary>Returns whether a fault needs to read the requests, but they are encrypted.</summary>
+    /// <param name="decryptsClients">Whether such a fault is about to be injected for any client.</param>
+    public bool NeedsDecryption(bool decryptsClients) => Port.IsTls && !IsDecrypted
+        && ((decryptsClients && IsClient) || Array.Exists(_onRequests, active => active.Fault is NetworkFault.DropReply));
 
     /// <summary>Identifies the caller, unless it's already known. If the lookup fails, the next call tries again.</summary>
     public async Task IdentifyAsync() => Requests ??= await _identify().ConfigureAwait(false);

@@ -28,6 +28,7 @@ internal sealed class FaultInjector(
     private readonly SemaphoreSlim _changing = new(1, 1);
     private volatile IReadOnlyList<ActiveFault> _active = [];
     private IDisposable[] _holds = [];
+    private int _decryptions;
 
     /// <summary>Gets a callback that is invoked for each fault, just before the fault is logged and takes effect.</summary>
     public Action<NetworkFault>? Injected { get; init; }
@@ -70,6 +71,29 @@ internal sealed class FaultInjector(
             },
             cancellationToken).ConfigureAwait(false);
         return injected;
+    }
+
+    /// <summary>Makes TLS clients reconnect, and decrypts their connections while an operation runs.</summary>
+    /// <remarks>The operation can then drop a reply without closing the connections first, which could fail another command.</remarks>
+    /// <exception cref="DistributedApplicationException">Network faults aren't available.</exception>
+    public async Task<T> DecryptDuringAsync<T>(Func<Task<T>> operation, CancellationToken cancellationToken)
+    {
+        var available = GetRelay([]);
+        await ChangeAsync(
+            async () =>
+            {
+                await available.IdentifyCallersAsync(cancellationToken).ConfigureAwait(false);
+                _decryptions++;
+            },
+            cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await operation().ConfigureAwait(false);
+        }
+        finally
+        {
+            await ChangeAsync(() => Task.FromResult(_decryptions--), CancellationToken.None).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Resets every connection to and from a node, and returns the number of connections.</summary>
@@ -140,7 +164,7 @@ internal sealed class FaultInjector(
         {
             var previous = _holds;
             _holds = _active.Count > 0 ? [repairs.Suspend(), leases.Hold(Operation.Fault, plan.Name)] : [];
-            relay?.Apply(_active);
+            relay?.Apply(_active, decryptsClients: _decryptions > 0);
             Array.ForEach(previous, hold => hold.Dispose());
             _changing.Release();
         }

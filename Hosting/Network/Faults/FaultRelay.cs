@@ -25,6 +25,8 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     /// <summary>Whether new connections are identified before they are forwarded, which is needed only while there are faults.</summary>
     private bool _identifiesCallers;
 
+    private bool _decryptsClients;
+
     /// <summary>Gets the number of bytes that are held back or delayed in the relay.</summary>
     public long QueuedBytes => GetConnections().Sum(one => (long)one.Connection.Requests.QueuedBytes + one.Connection.Replies.QueuedBytes);
 
@@ -91,7 +93,9 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     }
 
     /// <summary>Replaces the active faults. <see cref="IdentifyCallersAsync"/> must be called before a fault is added.</summary>
-    public void Apply(IReadOnlyList<ActiveFault> faults)
+    /// <param name="faults">The faults.</param>
+    /// <param name="decryptsClients">Whether to decrypt all client connections, even if no fault reads them yet.</param>
+    public void Apply(IReadOnlyList<ActiveFault> faults, bool decryptsClients)
     {
         lock (_gate)
         {
@@ -102,12 +106,13 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
             }
 
             var injected = faults.Except(_faults).Select(active => active.Fault).ToList();
-            (_faults, _identifiesCallers) = (faults, faults.Count > 0 || _observer is not null);
+            (_faults, _decryptsClients) = (faults, decryptsClients);
+            _identifiesCallers = faults.Count > 0 || decryptsClients || _observer is not null;
             foreach (var connection in _connections)
             {
                 connection.Apply(faults);
                 injected.ForEach(connection.OnInjected);
-                if (connection.NeedsDecryption)
+                if (connection.NeedsDecryption(decryptsClients))
                 {
                     // The relay can decrypt only a session whose handshake it has performed, so make the client reconnect.
                     connection.Connection.Close();
@@ -172,7 +177,7 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
             }
 
             _observer = observer;
-            Apply(_faults);
+            Apply(_faults, _decryptsClients);
         }
     }
 
@@ -253,7 +258,7 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
             }
 
             connection.Apply(_faults);
-            connection.IsDecrypted = connection.NeedsDecryption;
+            connection.IsDecrypted = connection.NeedsDecryption(_decryptsClients);
             return _connections.Add(connection);
         }
     }
