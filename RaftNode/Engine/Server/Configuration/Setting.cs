@@ -16,6 +16,9 @@ internal sealed record Setting(string Name, Func<string> Read, Func<IReadOnlyLis
     /// <summary>Gets a value indicating whether the value is redacted in MONITOR and SLOWLOG output.</summary>
     public bool IsSecret { get; init; }
 
+    /// <summary>Gets a value indicating whether CONFIG GET omits the setting, because no client may know its value.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>Gets a value indicating whether changing the setting with CONFIG SET requires <c>enable-protected-configs</c>.</summary>
     public bool IsProtected { get; init; }
 

@@ -97,8 +97,9 @@ internal sealed class ConfigCommands(SettingsTable settings, ServerSettings serv
             }
         }
 
-        context.Reply.WriteMapHeader(found.Count);
-        foreach (var (setting, name) in found)
+        var visible = found.Where(one => !one.Key.IsHidden).ToList();
+        context.Reply.WriteMapHeader(visible.Count);
+        foreach (var (setting, name) in visible)
         {
             context.Reply.WriteBulkString(ByteText.Encode(name));
             context.Reply.WriteBulkString(ByteText.Encode(setting.Read()));

@@ -40,7 +40,7 @@ internal static class RaftSettingDefinitions
         Setting.Memory("raft.log-max-cache-size", () => settings.CachedLogBytes, value => settings.CachedLogBytes = value, Megabyte),
         Setting.Number("raft.port", () => settings.Port, value => settings.Port = (int)value, 0, ushort.MaxValue),
         Milliseconds("raft.request-timeout", () => settings.HeartbeatMilliseconds, value => settings.HeartbeatMilliseconds = value),
-        Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsSecret = true },
+        Setting.Text("raft.secret", () => settings.Secret, value => settings.Secret = value) with { IsSecret = true, IsHidden = true },
     ];
 
     private static Setting Milliseconds(string name, Func<long> read, Action<int> write, int min = 1) =>

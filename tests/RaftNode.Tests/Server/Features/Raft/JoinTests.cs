@@ -65,6 +65,17 @@ public sealed class JoinTests
     }
 
     [Fact]
+    public async Task A_client_cannot_read_the_secret_that_a_server_needs_to_join()
+    {
+        await using var group = await InProcess.StartNodesAsync(1);
+
+        var settings = (await SendAsync(group.Servers[0], "CONFIG", "GET", "raft.secret", "raft.*")).AsMap();
+
+        Assert.Contains("raft.port", settings.Keys);
+        Assert.DoesNotContain("raft.secret", settings.Keys);
+    }
+
+    [Fact]
     public async Task A_server_with_the_wrong_secret_gets_an_error_and_joins_once_the_secret_is_fixed()
     {
         await using var group = await InProcess.StartNodesAsync(1);
