@@ -40,6 +40,7 @@ internal sealed class Agent : IAgent
             _tasks.Add(_health.RunAsync());
             _tasks.Add(_resizer.RunAsync());
             _tasks.Add(_passwords.RunAsync());
+            _tasks.Add(new AddressAnnouncer(_node, _server).RunAsync());
             return await _tasks.WaitAsync(_lifecycle.RunAsync());
         }
         finally

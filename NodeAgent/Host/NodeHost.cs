@@ -127,6 +127,8 @@ internal sealed class NodeHost : INodeHost
 
     public string? ExplainFailure(string node) => _peers.ExplainFailure(node);
 
+    public Task<bool> IsServingWithoutAgentAsync(string node) => _peers.IsServingWithoutAgentAsync(node, _settings.Port);
+
     public TopologyShape? ReadShape() => _orchestrator.ReadShape();
 
     public Task<TimeSpan> ConfirmStopAsync() => _orchestrator.ConfirmStopAsync();

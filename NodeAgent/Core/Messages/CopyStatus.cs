@@ -75,6 +75,10 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets the replica that this former primary is handing its role to, or null.</summary>
     public string? Successor { get; init; }
 
+    /// <summary>Gets a value indicating whether the node is a confirmed primary that can write to its disk.</summary>
+    /// <remarks>Such a primary still isn't ready if it has fewer replicas than <c>min-replicas-to-write</c> requires.</remarks>
+    public bool IsOpen { get; init; }
+
     /// <summary>Gets the term of a primary.</summary>
     public Term? Term { get; init; }
 }

@@ -15,6 +15,9 @@ internal enum StorageFormat
 /// <remarks>By itself, Redis reads only the configured format. It would start empty, and then overwrite the other files.</remarks>
 internal sealed class Persistence(Node node)
 {
+    /// <summary>The message with which a cluster node exits if it can't read the file that describes the cluster.</summary>
+    public const string DamagedClusterFileMessage = "corrupted cluster config file";
+
     private const string ReplacedDirectory = "replaced";
 
     /// <summary>The seconds by which a file's timestamp can be behind. It's rounded, and can come from a file server.</summary>
@@ -25,7 +28,7 @@ internal sealed class Persistence(Node node)
     [
         "Bad file format", "Unexpected end of file", "Short read", "Wrong signature", "Wrong RDB checksum", "RDB CRC error",
         "Invalid AOF manifest", "Error reading the RDB", "Internal error in RDB", "Unknown command '", "FATAL AOF MANIFEST FILE ERROR",
-        "Found an empty AOF manifest", "The append log file", "truncated file is not the last",
+        "Found an empty AOF manifest", "The append log file", "truncated file is not the last", DamagedClusterFileMessage,
     ];
 
     private static readonly RedisCommand Info = RedisCommand.Create("INFO", "persistence");

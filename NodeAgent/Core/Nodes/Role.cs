@@ -1,4 +1,5 @@
 using NodeAgent.Core.Messages;
+using RedisLib;
 
 namespace NodeAgent.Core.Nodes;
 
@@ -10,6 +11,9 @@ internal abstract class Role
 
     /// <summary>Gets the ACL rules to add to the default user.</summary>
     public virtual string DefaultUserRules => "";
+
+    /// <summary>Gets the commands that make the running server announce the node's current address.</summary>
+    public virtual RedisCommand[] AnnouncementCommands => [];
 
     /// <summary>Prepares the volume, and returns the lines to add to the server's configuration.</summary>
     /// <exception cref="StartException">The server can't start.</exception>

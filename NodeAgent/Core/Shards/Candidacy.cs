@@ -19,6 +19,9 @@ internal sealed class Candidacy(Shard shard)
     private string _id = "";
     private Ballot _newest = Ballot.Empty;
 
+    /// <summary>Whether the last survey may leave out the nodes that didn't reply, because the user prefers availability.</summary>
+    private bool _acceptsLoss;
+
     private ShardRules Rules => shard.Rules;
 
     /// <summary>Asks the nodes for their state, and decides what to do.</summary>
@@ -26,6 +29,7 @@ internal sealed class Candidacy(Shard shard)
     public async Task<Decision> SurveyAsync(TimeSpan waited)
     {
         var replies = await AskAsync();
+        _acceptsLoss = waited >= _node.Settings.AvailabilityAfter && !await HasUnmanagedServerAsync(replies);
         var decision = Evaluate(replies, waited).Decide();
         return _id != Rules.GetShard(shard.Copy, shard.Ballots) ? new Decision.Wait("finding out which shard this node belongs to")
             : decision is Decision.Claim && Rules.GetPromotionBlocker(replies, isForced: false) is { } blocker ? new Decision.Wait(blocker)
@@ -108,14 +112,17 @@ internal sealed class Candidacy(Shard shard)
         return shard.AskAllAsync(_node.CreateRequest() with { Shard = id }, _newest.Primary);
     }
 
+    /// <summary>Returns whether a node that didn't reply may be the primary. It may have another version or node secret.</summary>
+    private async Task<bool> HasUnmanagedServerAsync(List<NodeStatus> replies) =>
+        (await Task.WhenAll(Rules.Members.Except(replies.Select(reply => reply.Name)).Select(_node.Host.IsServingWithoutAgentAsync)))
+            .Contains(true);
+
     private Election Evaluate(List<NodeStatus> replies, TimeSpan waited)
     {
-        // A node whose machine responds isn't down. It may run another version, and may be the primary.
-        var isDown = Rules.Members.Except(replies.Select(reply => reply.Name)).All(name => _node.Host.ExplainFailure(name) is null);
         var election = new Election(_node.Name, replies, Rules.Members, Rules.Voters)
         {
             FailsOver = Rules.FailsOver,
-            AcceptsLoss = waited >= _node.Settings.AvailabilityAfter && isDown,
+            AcceptsLoss = _acceptsLoss,
             IsOverdue = waited >= _node.Settings.DetectionTime,
             Dispensable = Rules.FailsOver ? [] : shard.Ballots.Absent,
         };

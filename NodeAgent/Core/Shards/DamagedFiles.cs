@@ -5,15 +5,15 @@ namespace NodeAgent.Core.Shards;
 /// <summary>Handles data files that the server can't read.</summary>
 internal static class DamagedFiles
 {
-    private const string DirectoryName = "damaged";
+    public const string DirectoryName = "damaged";
 
     /// <summary>Waits until another node is the primary, and then moves the files away so that the server can copy that node.</summary>
     /// <returns>Whether the files were moved.</returns>
     public static async Task<bool> SetAsideAsync(Shard shard)
     {
         var (node, id) = (shard.Node, shard.Copy.Shard ?? ShardRules.OnlyShard);
-        shard.Problem = "the server can't read its files, and no other node is the primary. Repair them with redis-check-aof or "
-            + "redis-check-rdb, and restart the node.";
+        shard.Problem = "the server can't read its files, and no other node is the primary. Repair the file that its log names, for "
+            + "example with redis-check-aof or redis-check-rdb, and restart the node.";
         node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
         while (!node.IsStopping)
         {
@@ -21,7 +21,7 @@ internal static class DamagedFiles
 
             // During a resize, the primary can be outside the shape.
             var replies = await node.Peers.AskAsync(node.Servers.Append(shard.Ballots[id].Primary).OfType<string>(), node.CreateRequest());
-            if (replies.Find(one => one.IsReady && one.Copy?.Term?.Shard == id) is { } primary)
+            if (replies.Find(one => one is { IsStopping: false, Copy.IsOpen: true } && one.Copy.Term?.Shard == id) is { } primary)
             {
                 node.Host.Log($"moving the files to the directory '{DirectoryName}', and copying the data from {primary.Name}");
                 return await shard.Copy.ForgetAsync() && await shard.Persistence.SetAsideAsync(DirectoryName);

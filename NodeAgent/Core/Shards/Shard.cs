@@ -141,6 +141,7 @@ internal sealed class Shard
             ServerId = Rules.ServerId,
             IsCaughtUp = copy.IsCaughtUp && state != CopyState.Unfit,
             IsLinked = Node.IsServerRunning && Copy.IsSynchronized && Server is { IsLinkUp: true },
+            IsOpen = state == CopyState.Primary && Gate.IsOpen && Server is { HasDiskError: false },
             IsSurplus = !Node.IsMember,
             Priority = Server?.Priority ?? 1,
             Successor = Successor,

@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using RedisLib;
 
 namespace NodeAgent.Core.Shards;
 
@@ -28,6 +29,11 @@ internal class ShardRole : Role
     }
 
     public override string? Problem => Shard.Problem;
+
+    /// <inheritdoc/>
+    /// <remarks>A replica reports its address only when it connects, and its link from the old address would take long to expire.</remarks>
+    public override RedisCommand[] AnnouncementCommands =>
+        [Shard.Rules.AnnouncementCommand, RedisCommand.Create("CLIENT", "KILL", "TYPE", "master")];
 
     protected Shard Shard { get; }
 

@@ -54,6 +54,9 @@ internal abstract class ShardRules(Node node)
         $"replica-announce-port {node.Host.Address.Port}",
     ];
 
+    /// <summary>Gets the command that sets the address that the server announces.</summary>
+    public virtual RedisCommand AnnouncementCommand => RedisCommand.Create("CONFIG", "SET", "replica-announce-ip", AnnouncedHost);
+
     /// <summary>Gets the host that a replica announces to its master.</summary>
     protected virtual string AnnouncedHost => node.Host.Address.Name;
 

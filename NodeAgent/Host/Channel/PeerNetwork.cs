@@ -1,6 +1,8 @@
 using System.Net;
 using NodeAgent.Core;
 using NodeAgent.Core.Messages;
+using NodeAgent.Host.Common;
+using NodeAgent.Host.Network;
 
 namespace NodeAgent.Host.Channel;
 
@@ -11,6 +13,9 @@ namespace NodeAgent.Host.Channel;
 /// <param name="hints">The saved addresses, or null if only the results of lookups can be used.</param>
 internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task<IPAddress[]>> resolve, AddressHints? hints) : IDisposable
 {
+    /// <summary>The time for a lookup or a connection to a machine that has just responded. It allows for one lost packet.</summary>
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+
     private readonly Dictionary<string, PeerLink> _links = [];
     private AgentListener? _listener;
     private IAgent? _agent;
@@ -26,6 +31,20 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
     public Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout) => GetLink(node).AskAsync(request, timeout);
 
     public string? ExplainFailure(string node) => _links.GetValueOrDefault(node)?.Failure;
+
+    /// <inheritdoc cref="INodeHost.IsServingWithoutAgentAsync"/>
+    /// <remarks>It looks up the name, because another container may have taken the address that the node had.</remarks>
+    public async Task<bool> IsServingWithoutAgentAsync(string node, int serverPort)
+    {
+        if (ExplainFailure(node) is null)
+        {
+            return false;
+        }
+
+        var lookup = resolve(node);
+        var addresses = await Deadline.WaitAsync(lookup, ProbeTimeout) ? await lookup : [];
+        return (await Task.WhenAll(addresses.Select(address => Tcp.IsListeningAsync(address, serverPort, ProbeTimeout)))).Contains(true);
+    }
 
     /// <summary>Closes all connections as an exit of the process would.</summary>
     public void Dispose()

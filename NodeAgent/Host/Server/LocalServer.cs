@@ -12,6 +12,7 @@ internal sealed class LocalServer
 {
     private readonly ServerConfiguration _configuration;
     private readonly string _path;
+    private readonly string? _logPath;
     private readonly Action<string> _log;
 
     /// <summary>Validates the secrets, and writes the TLS files.</summary>
@@ -24,6 +25,8 @@ internal sealed class LocalServer
     public LocalServer(AgentSettings settings, NodeSecrets secrets, Func<string, string?> environment, string path, Action<string> log)
     {
         (_path, _log) = (path, log);
+        var configured = new ServerSettings(settings);
+        _logPath = configured.Get("logfile") is { Length: > 0 } file ? Path.Combine(configured.Get("dir") ?? "", file) : null;
         var names = new CommandNames(settings, secrets);
         _configuration = new(settings, secrets, names);
         var authenticate = settings.Kind != NodeKind.Raft
@@ -51,9 +54,10 @@ internal sealed class LocalServer
             return new(1, exception.Message);
         }
 
+        var logFile = _logPath is null ? null : new LogFile(_logPath);
         var exit = await Process.RunAsync(_path);
         Client.Disconnect();
-        return exit;
+        return exit with { Output = exit.Output + logFile?.ReadTail() };
     }
 
     /// <summary>Writes the PEM files, and returns what the agent needs to connect, or null if it connects without TLS.</summary>

@@ -12,8 +12,11 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
     /// <summary>The exit code with which a shell reports a command that it can't run.</summary>
     private const int NotFoundCode = 127;
 
-    /// <summary>The amount of output to keep. It's enough for the reason of a failed start.</summary>
-    private const int TailBytes = 8 * 1024;
+    /// <summary>The amount of output to keep. It's enough for the reason of a failed start, and a crash report after it.</summary>
+    public const int TailBytes = 64 * 1024;
+
+    /// <summary>The size of the buffer through which the output is copied.</summary>
+    private const int BufferBytes = 8 * 1024;
 
     /// <summary>The time to wait for the last output. A process that the server forked can keep the pipes open.</summary>
     private static readonly TimeSpan OutputTimeout = TimeSpan.FromMilliseconds(250);
@@ -30,6 +33,7 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
         var start = new ProcessStartInfo(command[0], [configurationPath, .. command.Skip(1)])
         {
             UseShellExecute = false,
+            KillOnParentExit = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
@@ -96,7 +100,7 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
             using (source)
             using (target)
             {
-                var buffer = new byte[TailBytes];
+                var buffer = new byte[BufferBytes];
                 while (source.BaseStream.Read(buffer) is > 0 and var count)
                 {
                     lock (tail)

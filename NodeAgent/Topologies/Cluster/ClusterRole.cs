@@ -1,3 +1,4 @@
+using NodeAgent.Core;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
@@ -60,6 +61,15 @@ internal sealed class ClusterRole : ShardRole
             await ended;
             loops.Remove(ended);
         }
+    }
+
+    /// <summary>Sets a damaged cluster file aside after the data. The node then joins the cluster like one that lost its volume.</summary>
+    public override async Task<bool> ExitedAsync(ServerExit exit)
+    {
+        var file = ClusterServer.GetFileName(_node.ServerSettings);
+        return await base.ExitedAsync(exit)
+            && (!exit.Output.Contains(Persistence.DamagedClusterFileMessage, StringComparison.Ordinal)
+                || await _node.Host.Files.MoveAsync(file, $"{DamagedFiles.DirectoryName}/{file}"));
     }
 
     public override async Task<NodeStatus> HandleAsync(Request request, NodeStatus status) => request switch

@@ -69,6 +69,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override IEnumerable<string> StartSettings => ["cluster-replica-no-failover yes"];
 
+    public override RedisCommand AnnouncementCommand => RedisCommand.Create("CONFIG", "SET", "cluster-announce-ip", _node.Endpoint.Host);
+
     /// <summary>Gets the master of this node's shard, which may be this node.</summary>
     private ClusterNode? Owner { get; set; }
 

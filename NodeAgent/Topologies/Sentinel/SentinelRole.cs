@@ -3,6 +3,7 @@ using System.Text;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
+using RedisLib;
 
 namespace NodeAgent.Topologies.Sentinel;
 
@@ -20,6 +21,9 @@ internal sealed class SentinelRole : Role
 
     /// <summary>Gets the rule that hides the sentinels' own password from clients.</summary>
     public override string DefaultUserRules => _node.Host.Password is null ? "" : "-sentinel|config";
+
+    public override RedisCommand[] AnnouncementCommands =>
+        [RedisCommand.Create("SENTINEL", "CONFIG", "SET", "announce-ip", Instance.Announce(_node.Host.Address, _node.Settings).Host)];
 
     public override Task<IReadOnlyList<string>> PrepareAsync()
     {

@@ -98,6 +98,8 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public string? ExplainFailure(string node) => null;
 
+    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(false);
+
     public TopologyShape? ReadShape() => Node.Shape;
 
     public Task<TimeSpan> ConfirmStopAsync() => throw new NotSupportedException();

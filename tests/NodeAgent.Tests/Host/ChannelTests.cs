@@ -57,6 +57,22 @@ public sealed class ChannelTests
     }
 
     [Fact]
+    public async Task A_node_without_an_agent_is_serving_only_if_its_name_leads_to_a_server()
+    {
+        var port = FreePorts.Next();
+        await using var first = await StartFirstAsync();
+        Assert.Null(await first.AskAsync("cache-2"));
+        Assert.False(await first.IsServingWithoutAgentAsync("cache-2", port));
+
+        using var server = new TcpListener(IPAddress.Loopback, port);
+        server.Start();
+        Assert.True(await first.IsServingWithoutAgentAsync("cache-2", port));
+
+        first.Resolve = () => Task.FromResult<IPAddress[]>([]);
+        Assert.False(await first.IsServingWithoutAgentAsync("cache-2", port));
+    }
+
+    [Fact]
     public async Task Invalid_input_closes_only_its_own_connection()
     {
         await using var first = await StartFirstAsync();

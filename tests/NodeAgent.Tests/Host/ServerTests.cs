@@ -47,6 +47,34 @@ public sealed class ServerTests
         Assert.Contains("no-such-setting", (await invalid.Exit).Output);
     }
 
+    [Theory]
+    [InlineData("appendonly.aof", "appendonly yes", "logfile server.log")]
+    [InlineData("dump.rdb", "appendonly no", "logfile ''")]
+    [InlineData("nodes.conf", "cluster-enabled yes", "logfile ''")]
+    public async Task A_damaged_file_is_recognized_wherever_the_server_logs(string file, params string[] settings)
+    {
+        await using var server = new TestServer();
+        await File.WriteAllTextAsync(server.GetPath(file), "not what the server wrote\n");
+
+        server.Start([.. settings, $"cluster-port {server.TlsPort}"]);
+
+        var exit = await server.Exit.WaitAsync(Eventually.DefaultDeadline);
+        Assert.True(Persistence.IsDamaged(exit), exit.Output);
+    }
+
+    [Fact]
+    public async Task Damage_that_an_earlier_run_logged_is_ignored()
+    {
+        await using var server = new TestServer();
+        await File.WriteAllTextAsync(server.LogPath, "Bad file format reading the append only file\n");
+
+        server.Start([$"logfile {server.LogPath}", $"unixsocket {server.GetPath("missing/socket")}"]);
+
+        var exit = await server.Exit.WaitAsync(Eventually.DefaultDeadline);
+        Assert.Contains("Unix socket", exit.Output);
+        Assert.False(Persistence.IsDamaged(exit));
+    }
+
     [Fact]
     public async Task Renamed_and_disabled_commands_still_work_for_the_agent()
     {

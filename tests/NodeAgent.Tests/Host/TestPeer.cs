@@ -51,6 +51,9 @@ internal sealed class TestPeer : IAgent, IAsyncDisposable
 
     public Task<string?> ExplainAsync(string node) => Loop.CallAsync(() => _network.ExplainFailure(node));
 
+    public Task<bool> IsServingWithoutAgentAsync(string node, int port) =>
+        Loop.RunAsync(() => _network.IsServingWithoutAgentAsync(node, port));
+
     public async Task<NodeStatus> HandleAsync(Request request)
     {
         Requests.Enqueue(request);

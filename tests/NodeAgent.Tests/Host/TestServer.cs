@@ -27,9 +27,11 @@ internal sealed class TestServer : IAsyncDisposable
 
     public string ConfigurationPath => Path.Combine(_directory.Path, "placement", "node.conf");
 
-    public string LogPath => Path.Combine(_directory.Path, "server.log");
+    public string LogPath => GetPath("server.log");
 
     public Task<ServerExit> Exit { get; private set; } = Task.FromResult(new ServerExit(0, ""));
+
+    public string GetPath(string file) => Path.Combine(_directory.Path, file);
 
     public void Start(string[]? userLines = null, bool usesTls = false, bool hasPeerTls = false, AgentUser[]? users = null)
     {

@@ -1,6 +1,7 @@
 using NodeAgent.Core;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Administration.Replication;
@@ -46,6 +47,9 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
             null);
         return report is { Myself: { } myself, Role: not null } ? new(report, myself, agent) : null;
     }
+
+    /// <summary>Returns the name of the file in which a server saves its view of the cluster.</summary>
+    public static string GetFileName(ServerSettings settings) => settings.Get("cluster-config-file") ?? "nodes.conf";
 
     /// <summary>Creates the command that introduces a node. If the bus uses TLS, Redis expects the TLS port.</summary>
     public static RedisCommand CreateMeet(NodeAddress address) =>

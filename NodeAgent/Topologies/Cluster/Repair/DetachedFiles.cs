@@ -24,7 +24,7 @@ internal sealed class DetachedFiles(Node node, Shard shard)
     public async Task PrepareAsync()
     {
         var files = node.Host.Files;
-        var own = files.Read(node.ServerSettings.Get("cluster-config-file") ?? "nodes.conf")?.Split('\n')
+        var own = files.Read(ClusterServer.GetFileName(node.ServerSettings))?.Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .FirstOrDefault(fields => fields is [_, _, var flags, ..] && flags.StartsWith("myself,master", StringComparison.Ordinal));
 

@@ -30,7 +30,6 @@ internal sealed class SimulatedHost : INodeHost
         _node = node;
         _settings = World.CreateSettings(node.Kind);
         Process = new(Scheduler, node.Name);
-        Address = new(node.Address, node.HostName, _settings.Port, _settings.BusPort);
         (Password, Files, _lastReport) = (World.Password, new SimulatedFiles(node, this), Scheduler.Now);
         _agent = new(this, _settings, Roles.Create);
         Process.After(0, () => _ = RunAsync());
@@ -49,7 +48,7 @@ internal sealed class SimulatedHost : INodeHost
 
     public string Name => _node.Name;
 
-    public NodeAddress Address { get; }
+    public NodeAddress Address => new(_node.Address, _node.HostName, _settings.Port, _settings.BusPort);
 
     public (string? Machine, string? Zone) Placement => ($"machine-{_node.Machine}", null);
 
@@ -187,6 +186,8 @@ internal sealed class SimulatedHost : INodeHost
     }
 
     public string? ExplainFailure(string node) => null;
+
+    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(false);
 
     public TopologyShape? ReadShape() => World.Shape;
 

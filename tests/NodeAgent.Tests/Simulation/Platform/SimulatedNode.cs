@@ -89,6 +89,15 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
         }
     }
 
+    /// <summary>Reconnects the running container to the network, which ends its connections without closing them.</summary>
+    public void Reconnect()
+    {
+        Sockets.ToList().ForEach(socket => socket.Vanish());
+        world.Network.Detach(this);
+        Address = world.Network.Attach(this);
+        Log($"moves to {Address}");
+    }
+
     /// <summary>Stops the container gracefully.</summary>
     /// <param name="restartAfter">The time after its exit at which it starts again, or null to leave it stopped.</param>
     public void Stop(int? restartAfter = null)

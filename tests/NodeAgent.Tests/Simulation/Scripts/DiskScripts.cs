@@ -179,6 +179,16 @@ public sealed class DiskScripts
     });
 
     [Fact]
+    public void A_replica_with_damaged_files_copies_a_primary_that_needs_it_to_accept_writes() =>
+        Run(WithFailover.Select(options => options with { UserConfiguration = ["min-replicas-to-write 1"] }), world =>
+        {
+            var damaged = world.GetReplicas()[0];
+            damaged.StopAndWait();
+            world.Faults.DamageFiles(damaged);
+            world.Wait(LongWait);
+        });
+
+    [Fact]
     public void Changing_the_persistence_keeps_the_data() =>
         Run(AllRedis.Select(options => options with { Durability = Durability.Snapshots }), world =>
         {

@@ -1,6 +1,7 @@
 using NodeAgent.Tests.Simulation.Checks;
 using NodeAgent.Tests.Simulation.Platform;
 using NodeAgent.Tests.Simulation.Runs;
+using NodeAgent.Tests.Simulation.Servers;
 using static NodeAgent.Tests.Simulation.Scripts.Script;
 
 namespace NodeAgent.Tests.Simulation.Scripts;
@@ -196,6 +197,18 @@ public sealed class FailureScripts
         world.Recover();
         Assert.Equal(replica, world.GetPrimary(shard));
     }, seeds: 4);
+
+    [Fact]
+    public void Nodes_announce_an_address_that_changed_while_they_were_running() =>
+        Run([Sentinel with { Addressing = Addressing.Fresh }], world =>
+        {
+            var (replica, sentinel) = (world.GetReplicas()[0], world.Nodes[^1]);
+            replica.Reconnect();
+            sentinel.Reconnect();
+            world.Wait(LongWait);
+            Assert.Equal(replica.Address, replica.Redis!.AnnouncedHost);
+            Assert.Equal(sentinel.Address, ((SentinelServer)sentinel.Server!).AnnouncedHost);
+        });
 
     [Fact]
     public void A_topology_that_prefers_availability_promotes_an_outdated_replica_after_the_wait() =>

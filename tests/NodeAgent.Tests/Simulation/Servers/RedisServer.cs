@@ -13,7 +13,10 @@ internal sealed class RedisServer : Server
 
     /// <summary>The settings that the agent can change, because the model implements them.</summary>
     private static readonly string[] ModeledSettings =
-        ["min-replicas-to-write", "min-replicas-max-lag", "masteruser", "masterauth", "replica-priority", "appendonly", "save"];
+    [
+        "min-replicas-to-write", "min-replicas-max-lag", "masteruser", "masterauth", "replica-priority", "appendonly", "save",
+        "replica-announce-ip",
+    ];
 
     private readonly List<Action> _afterLoading = [];
     private long _pauseEnd;

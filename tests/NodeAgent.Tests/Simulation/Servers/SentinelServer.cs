@@ -53,6 +53,9 @@ internal sealed class SentinelServer : Server
                 }
 
                 return RespValue.Integer(1);
+            case ["SENTINEL", "CONFIG", "SET", "announce-ip", var address]:
+                Settings["announce-ip"] = address;
+                return Ok;
             case ["SENTINEL", "MYID"]:
                 return RespValue.BulkString(Id);
             case ["SENTINEL", "MONITOR", _, _, _, _] when Monitor is not null:
