@@ -41,7 +41,7 @@ internal abstract class DeploymentTarget(DeploymentContext context, string name)
             var other => throw new DistributedApplicationException(
                 $"{(other is null ? "No deployment target was chosen" : $"'{other}' isn't a deployment target")}. "
                 + $"Set {DeploymentSettings.TargetKey} to {ComposeTarget.Name} or {KubernetesTarget.Name} in the AppHost's configuration, "
-                + $"or append '-- --{DeploymentSettings.TargetKey}={ComposeTarget.Name}' to the command."),
+                + "or in the environment variable Deployment__Target."),
         };
     }
 

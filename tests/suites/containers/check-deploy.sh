@@ -30,11 +30,16 @@ tests/suites/containers/build-image.sh redis-topologies-test:7.0
 tests/suites/containers/build-node-images.sh
 docker image inspect raftnode-test:local apiservice-test:local >/dev/null 2>&1 || tests/suites/containers/build-project-images.sh RaftNode ApiService
 
-# aspire 'COMMAND [OPTION...]' [SETTING...]
+# aspire 'COMMAND [OPTION...]' [SETTING...]: 'aspire destroy' takes no arguments for the AppHost, so it gets environment variables.
 aspire() {
+  local arguments=(-- "${settings[@]}" "${@:2}") variables=()
+  if [[ $1 = destroy* ]]; then
+    mapfile -t variables < <(printf '%s\n' "${arguments[@]:1}" | sed -e 's/^--//' -e ':key' -e 's/^\([^=:]*\):/\1__/' -e 't key')
+    arguments=()
+  fi
   # shellcheck disable=SC2086 # Each word is an argument.
-  (cd "$work" && "$cli" $1 --apphost "$repository/AppHost/AppHost.csproj" --no-build --non-interactive --nologo --output-path "$work" \
-    -- "${settings[@]}" "${@:2}") >"$work/log" 2>&1 </dev/null
+  (cd "$work" && env "${variables[@]}" "$cli" $1 --apphost "$repository/AppHost/AppHost.csproj" --no-build --non-interactive --nologo \
+    --output-path "$work" "${arguments[@]}") >"$work/log" 2>&1 </dev/null
   local status=$?
   cat "$work/log" >>"$work/all-logs"
   return $status
