@@ -62,7 +62,7 @@ dotnet_layer() { cached "dotnet-runtime-$(dotnet --version)" create_dotnet; }
 load_app() {
   local output=$source/$2/bin/Release/net11.0
   [ -x "$output/$2" ] || fail "$output/$2 doesn't exist. Build $2 in the Release configuration first."
-  mkdir "$work/$1" && cp -r "$output" "$work/$1/app"
+  mkdir "$work/$1" && cp -r "$output/." "$work/$1/app"
   [ ! -e "$source/$2/container.conf" ] || cp "$source/$2/container.conf" "$work/$1/app"
   chmod -R a+rX "$work/$1"
   load_image "$1:$tag" "{\"User\":\"999:999\",\"Env\":[$path,\"DOTNET_ROOT=/usr/share/dotnet\",\"HTTP_PORTS=8080\"],$3}" \
