@@ -61,7 +61,8 @@ internal sealed partial class WriteCheck<T>(
             throw CreateUnhealthyFailure("before the check");
         }
 
-        // A write that fails while its client reconnects has an unknown outcome, which could hide a duplicate.
+        // Make TLS clients reconnect before the first write. A write that failed during that reconnection would have an unknown outcome,
+        // which could hide a duplicate.
         var check = fault.Definition.Network?.Invoke(topology.Name) is NetworkFault.DropReply
             ? topology.Controller.Faults.DecryptDuringAsync(() => CheckAsync(cancellationToken), cancellationToken)
             : CheckAsync(cancellationToken);
