@@ -26,6 +26,8 @@ internal sealed class PeerLink(string peer, int port, Identity identity, PeerAdd
     /// <summary>Gets advice if the last attempt failed although the peer's machine responded; otherwise, null.</summary>
     public string? Failure { get; private set; }
 
+    public IReadOnlyList<IPAddress> Addresses => addresses.Candidates;
+
     private bool IsConnected => _sender is { Connection.IsOpen: true };
 
     /// <summary>Returns the reply, or null if it doesn't arrive in time or every address of the peer rejects the connection.</summary>

@@ -33,7 +33,10 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
     public string? ExplainFailure(string node) => _links.GetValueOrDefault(node)?.Failure;
 
     /// <inheritdoc cref="INodeHost.IsServingWithoutAgentAsync"/>
-    /// <remarks>It looks up the name, because another container may have taken the address that the node had.</remarks>
+    /// <remarks>
+    /// It looks up the name, because another container may have taken the address that the node had. A lookup that times out proves
+    /// nothing, so it then tries the known addresses.
+    /// </remarks>
     public async Task<bool> IsServingWithoutAgentAsync(string node, int serverPort)
     {
         if (ExplainFailure(node) is null)
@@ -42,7 +45,7 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
         }
 
         var lookup = resolve(node);
-        var addresses = await Deadline.WaitAsync(lookup, ProbeTimeout) ? await lookup : [];
+        var addresses = await Deadline.WaitAsync(lookup, ProbeTimeout) ? await lookup : GetLink(node).Addresses;
         return (await Task.WhenAll(addresses.Select(address => Tcp.IsListeningAsync(address, serverPort, ProbeTimeout)))).Contains(true);
     }
 

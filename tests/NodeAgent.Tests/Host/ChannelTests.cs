@@ -68,6 +68,9 @@ public sealed class ChannelTests
         server.Start();
         Assert.True(await first.IsServingWithoutAgentAsync("cache-2", port));
 
+        first.Resolve = () => new TaskCompletionSource<IPAddress[]>().Task;
+        Assert.True(await first.IsServingWithoutAgentAsync("cache-2", port));
+
         first.Resolve = () => Task.FromResult<IPAddress[]>([]);
         Assert.False(await first.IsServingWithoutAgentAsync("cache-2", port));
     }
