@@ -124,6 +124,7 @@ internal sealed class Candidacy(Shard shard)
             FailsOver = Rules.FailsOver,
             AcceptsLoss = _acceptsLoss,
             IsOverdue = waited >= _node.Settings.DetectionTime,
+            LinkedReplicas = shard.Copy.Followed?.Replicas ?? [],
             Dispensable = Rules.FailsOver ? [] : shard.Ballots.Absent,
         };
         _newest = election.Ballot;

@@ -68,6 +68,9 @@ internal sealed class Election
     /// <summary>Gets a value indicating whether the shard has had no primary for the detection time.</summary>
     public bool IsOverdue { get; init; }
 
+    /// <summary>Gets the addresses of the replicas that were connected to the last primary when it last reported to this node.</summary>
+    public IReadOnlyList<NodeAddress> LinkedReplicas { get; init; } = [];
+
     /// <summary>Gets the nodes that this node may resume without, because they were already unreachable when it was the primary.</summary>
     public IReadOnlyList<string> Dispensable { get; init; } = [];
 
@@ -141,7 +144,8 @@ internal sealed class Election
         }
 
         // After a crash, a replica that lags waits for the detection time, because the primary may return with the writes that it lacks.
-        var canHurry = chosen.Copy.IsCaughtUp;
+        // It also waits for a replica that is slow to reply, which may have received writes after the primary's last report.
+        var canHurry = chosen.Copy.IsCaughtUp && (Missing.All(one => one == name) || LinkedReplicas.All(HasReplied));
         var isLost = Find(name) is not null ? canHurry || IsOverdue
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);
@@ -205,6 +209,8 @@ internal sealed class Election
         && (!node.Copy.LeftEarly || IsMajority(vote => vote.IsWitness));
 
     private bool HasReachedFloor(NodeStatus node) => node.Copy!.Position >= Ballot.GetFloor(node.Name);
+
+    private bool HasReplied(NodeAddress address) => _copies.Exists(one => one.Address == address);
 
     private bool IsMajority(Func<Vote, bool> condition) => _votes.Count(condition) * 2 > _voterCount;
 

@@ -79,7 +79,8 @@ internal sealed class AgentLink(SimulatedNode node, SimulatedHost host, string p
 
     private Socket? Connect()
     {
-        if (node.World.Network.Reach(node, peer) is not { Host: { Process.IsResponsive: true } other } target)
+        if (node.World.Network.Reach(node, peer) is not { Host: { Process.IsResponsive: true } other } target
+            || target.HasOtherSecret != node.HasOtherSecret)
         {
             return null;
         }

@@ -187,7 +187,8 @@ internal sealed class SimulatedHost : INodeHost
 
     public string? ExplainFailure(string node) => null;
 
-    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(false);
+    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(
+        World.Network.Reach(_node, node) is { Server.Process.IsAlive: true } other && other.HasOtherSecret != _node.HasOtherSecret);
 
     public TopologyShape? ReadShape() => World.Shape;
 

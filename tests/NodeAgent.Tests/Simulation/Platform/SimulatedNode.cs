@@ -54,6 +54,9 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
 
     public double PacketLoss { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the agent rejects new connections to and from the other agents.</summary>
+    public bool HasOtherSecret { get; set; }
+
     /// <summary>Gets or sets the number of faults that currently affect this node.</summary>
     public int Faults { get; set; }
 

@@ -102,8 +102,13 @@ public sealed class DiskScripts
         Run(WithFailover.Select(options => options with { RewriteTime = LongWait }), world =>
         {
             var (former, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+
+            // The replica misses no write while it restarts, so its primary records no floor for it.
+            world.Quiesce();
             replica.Kill(restartAfter: 0);
             world.Wait(3000);
+            world.Ledger.IsWriting = true;
+            world.Wait(1000);
             world.Quiesce();
             former.Kill();
             world.AwaitWritable(FailoverTime);

@@ -136,6 +136,18 @@ public sealed class FailureScripts
     });
 
     [Fact]
+    public void A_replica_that_is_slow_to_reply_is_promoted_if_it_has_the_most_writes() => RunLossy([Sentinel], world =>
+    {
+        var (lagging, slow) = (world.GetReplicas()[0], world.GetReplicas()[1]);
+        world.Faults.Lag(lagging, 60_000, Faults.UntilHealed);
+        world.Wait(200);
+        world.Faults.Pause(slow, agent: true, server: false, 3000);
+        world.GetPrimary().Kill();
+        world.AwaitWritable(FailoverTime);
+        Assert.Equal(slow, world.GetPrimary());
+    }, seeds: 4);
+
+    [Fact]
     public void A_partitioned_primary_stops_accepting_writes() => RunLossy(WithFailover, world =>
     {
         var primary = world.GetPrimary();
@@ -222,5 +234,18 @@ public sealed class FailureScripts
             world.AssertNotWritable();
             world.Ledger.IsForced = true;
             world.AwaitWritable(LongWait);
+        });
+
+    [Fact]
+    public void A_topology_that_prefers_availability_does_not_replace_a_running_primary_that_has_another_secret() =>
+        Run([Replication with { AvailabilityAfter = FailoverTime }], world =>
+        {
+            var (primary, replicas) = (world.GetPrimary(), world.GetReplicas());
+            world.StopTogether(replicas);
+            primary.HasOtherSecret = true;
+            replicas.ForEach(replica => replica.Start());
+            world.Wait(LongWait);
+            Assert.DoesNotContain(replicas, replica => replica.Redis!.IsWritable);
+            primary.HasOtherSecret = false;
         });
 }

@@ -121,7 +121,7 @@ public sealed class HandoverScripts
         world.Resize(world.Shape with { Servers = 2 });
         world.Wait(2000);
         members[0].StopAndWait();
-        world.Wait(FailoverTime);
+        world.AssertNotWritable();
         world.StopTogether(world.GetSentinels());
         world.Faults.Isolate(world.Nodes[2], Faults.UntilHealed);
         members.ForEach(node => node.Start());
