@@ -83,6 +83,24 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_check_waits_for_a_primary_that_stalls_during_the_warm_up()
+    {
+        await using var app = new CheckedApp(shared.Cache, isCounter: false);
+        app.Write = async id =>
+        {
+            await app.StoreAsync(id);
+            if (id == 1)
+            {
+                await app.Client.ExecuteAsync(RedisCommand.Create("CLIENT", "PAUSE", 3000, "ALL"));
+            }
+        };
+
+        var result = await app.CheckAsync(CheckedApp.HarmlessFault, CheckedApp.Options);
+
+        result.AssertNoneLostOrDuplicated();
+    }
+
+    [Fact]
     public async Task Existing_IDs_that_vanish_or_multiply_fail_the_assertion()
     {
         await Task.WhenAll(((int[])[1, 2, 3, 3]).Select(_list.AddAsync));
