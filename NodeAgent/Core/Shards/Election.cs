@@ -122,11 +122,19 @@ internal sealed class Election
     /// <summary>Returns the reason why the last primary can't be replaced yet, or null if it can.</summary>
     private Decision? WaitForPrimary(NodeStatus chosen)
     {
+        var isEarly = !IsOverdue && !IsMajority(vote => vote.Primary == PrimaryView.Silent)
+            && !_copies.Exists(one => one.Copy!.Successor == chosen.Name);
+
         // A replica keeps receiving what a crashed primary had sent until its link closes.
-        if (chosen.Copy!.IsLinked && !IsOverdue && !IsMajority(vote => vote.Primary == PrimaryView.Silent)
-            && !_copies.Exists(one => one.Copy!.Successor == chosen.Name))
+        if (chosen.Copy!.IsLinked && isEarly)
         {
             return new Decision.Wait($"waiting for {chosen.Name} to receive the last writes of its primary");
+        }
+
+        // A replica that is slow to reply may have received writes after the primary's last heartbeat.
+        if (isEarly && !LinkedReplicas.All(HasReplied) && Missing.FirstOrDefault(one => one != Ballot.Primary) is { } slow)
+        {
+            return new Decision.Wait($"waiting for {slow}, which may have received more writes than {chosen.Name}");
         }
 
         // A node that was down needs time to learn of the replicas that joined meanwhile, and one of them may have the missing writes.
@@ -144,8 +152,7 @@ internal sealed class Election
         }
 
         // After a crash, a replica that lags waits for the detection time, because the primary may return with the writes that it lacks.
-        // It also waits for a replica that is slow to reply, which may have received writes after the primary's last report.
-        var canHurry = chosen.Copy.IsCaughtUp && (Missing.All(one => one == name) || LinkedReplicas.All(HasReplied));
+        var canHurry = chosen.Copy.IsCaughtUp;
         var isLost = Find(name) is not null ? canHurry || IsOverdue
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);

@@ -136,16 +136,16 @@ public sealed class FailureScripts
     });
 
     [Fact]
-    public void A_replica_that_is_slow_to_reply_is_promoted_if_it_has_the_most_writes() => RunLossy([Sentinel], world =>
+    public void A_replica_waits_for_another_one_that_is_slow_to_reply() => RunLossy([Sentinel], world =>
     {
-        var (lagging, slow) = (world.GetReplicas()[0], world.GetReplicas()[1]);
+        var (primary, lagging, slow) = (world.GetPrimary(), world.GetReplicas()[0], world.GetReplicas()[1]);
         world.Faults.Lag(lagging, 60_000, Faults.UntilHealed);
-        world.Wait(200);
-        world.Faults.Pause(slow, agent: true, server: false, 3000);
-        world.GetPrimary().Kill();
+        world.Await(() => slow.Redis!.Data == lagging.Redis!.Data ? "no write has arrived" : null, LongWait, interval: 1);
+        world.Faults.Pause(slow, agent: true, server: false, 4000);
+        world.Scheduler.Pick<Action>(() => primary.Kill(), primary.KillServer)();
         world.AwaitWritable(FailoverTime);
-        Assert.Equal(slow, world.GetPrimary());
-    }, seeds: 4);
+        Assert.NotEqual(lagging, world.GetPrimary());
+    }, seeds: 8);
 
     [Fact]
     public void A_partitioned_primary_stops_accepting_writes() => RunLossy(WithFailover, world =>
