@@ -55,14 +55,17 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
         var assignment = Log(await _formation.AssignAsync(survey));
         var isFormed = layout.Exists(one => one.Slots > 0);
         var haveMet = (isFormed || assignment is not null) && await _formation.IntroduceAsync(survey);
-        if ((assignment ?? (CanReshard ? await Moves.RecoverAsync(survey) : null) ?? FindObstacle(survey, shape)) is { } progress)
-        {
-            return progress;
-        }
+        var progress = assignment ?? (CanReshard ? await Moves.RecoverAsync(survey) : null) ?? FindObstacle(survey, shape);
 
-        if (LayoutReader.FindOldIds(survey) is { Count: > 0 } oldIds)
+        // Forgetting an ID closes the slots that were moving to it. That's safe during a recovery only if no replica can have their keys.
+        if ((progress is null || layout.TrueForAll(one => one.MasterId is null)) && LayoutReader.FindOldIds(survey) is [_, ..] oldIds)
         {
             await Removal.ForgetAsync(node, survey, oldIds);
+        }
+
+        if (progress is not null)
+        {
+            return progress;
         }
 
         return step switch

@@ -26,6 +26,12 @@ internal sealed class CoordinatorLoop(
     private (TopologyShape Shape, string? Text)? _progress;
     private IReadOnlyList<ClusterNode>? _settledView;
 
+    /// <summary>Returns whether a view shows a member as failed.</summary>
+    /// <remarks>Gossip has no names, so a member that failed before this node joined has an entry without a name.</remarks>
+    public static bool HasFailed(IReadOnlyList<ClusterNode> view, string name) => view.Any(entry => entry.HostName == name)
+        ? view.All(entry => entry.HostName != name || entry.HasFailed)
+        : view.Any(entry => entry is { HostName: null, HasFailed: true });
+
     /// <inheritdoc cref="Resizing.SlotMoves.Pause"/>
     public bool PauseMoves() => _coordinator?.Moves.Pause() ?? true;
 
@@ -75,8 +81,8 @@ internal sealed class CoordinatorLoop(
     private void Announce(string step) => (_progress, node.ResizeStep) = (null, step);
 
     /// <summary>The coordinator is the first member that this node doesn't consider failed.</summary>
-    private bool IsCoordinator(IReadOnlyList<ClusterNode> view) => node.Name == node.Servers.FirstOrDefault(name => name == node.Name
-        || !view.Any(entry => entry.HostName == name) || view.Any(entry => entry.HostName == name && !entry.HasFailed));
+    private bool IsCoordinator(IReadOnlyList<ClusterNode> view) =>
+        node.Name == node.Servers.FirstOrDefault(name => name == node.Name || !HasFailed(view, name));
 
     private bool IsSettled(IReadOnlyList<ClusterNode> view) => _settledView?.Count == view.Count && view.All(entry => _settledView.Any(
         old => old.Id == entry.Id && old.Endpoint == entry.Endpoint && old.MasterId == entry.MasterId && old.IsHealthy == entry.IsHealthy

@@ -1,4 +1,7 @@
 using NodeAgent.Topologies.Cluster;
+using NodeAgent.Topologies.Cluster.Resizing;
+using RedisLib.Administration;
+using RedisLib.Modes.Cluster;
 using RedisLib.Resp;
 using static NodeAgent.Tests.Cluster.ScriptedCluster;
 
@@ -78,6 +81,67 @@ public sealed class CoordinatorTests
         Assert.Equal("waiting for every hash slot to have exactly one primary", await StepAsync(cluster));
         Assert.Empty(cluster.Changes);
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Slots_are_reassigned_only_if_every_survey_finds_them_without_an_owner(bool recovers)
+    {
+        string[] handover = [Line("a", 1, "slave", "", "d"), Masters[1], Masters[2], Line("d", 4, "slave", "", "a")];
+        var cluster = new ScriptedCluster(size: 4, replicasPerShard: 1);
+        cluster.Volume["resharding"] = "";
+        for (var slot = 0; slot < 100; slot++)
+        {
+            cluster.Replies[$"n-2 CLUSTER COUNTKEYSINSLOT {slot}"] = RespValue.Integer(1);
+            cluster.Replies[$"n-3 CLUSTER COUNTKEYSINSLOT {slot}"] = RespValue.Integer(0);
+        }
+
+        var moves = new SlotMoves(cluster.Node, (_, _) => throw new NotSupportedException());
+        await moves.RecoverAsync(await cluster.Agree(handover).SurveyAsync());
+        await moves.RecoverAsync(await cluster.Agree([recovers ? Masters[0] : handover[0], .. handover[1..]]).SurveyAsync());
+        cluster.Clock.Run(60_000);
+        await moves.RecoverAsync(await cluster.Agree(handover).SurveyAsync());
+
+        Assert.Equal(!recovers, cluster.Changes.Contains("n-2 CLUSTER SETSLOT 0 NODE b"));
+    }
+
+    [Fact]
+    public async Task A_target_without_replicas_that_lost_its_volume_does_not_block_the_resize()
+    {
+        var cluster = new ScriptedCluster(size: 4).Agree($"{Masters[0]} [5->-old]", Masters[1], Masters[2], Line("d", 4, "master"));
+        cluster.Views[1] = [.. cluster.Views[1], Line("old", 4, "master,fail")];
+        cluster.Volume["resharding"] = "";
+
+        await StepAsync(cluster);
+
+        Assert.Contains("n-1 CLUSTER FORGET old", cluster.Changes);
+    }
+
+    [Theory]
+    [InlineData("e", false)]
+    [InlineData("c", true)]
+    public async Task A_slot_stays_open_while_its_target_and_the_targets_replica_are_down(string masterOfSixth, bool isClosed)
+    {
+        var cluster = new ScriptedCluster(size: 6, replicasPerShard: 1).Agree(
+            $"{Masters[0]} [5->-e]",
+            Masters[1],
+            Masters[2],
+            Line("d", 4, "slave", "", "b"),
+            Line("e", 5, "master,fail"),
+            Line("f", 6, "slave,fail", "", masterOfSixth));
+        cluster.Views.Remove(5);
+        cluster.Views.Remove(6);
+
+        var step = OpenSlotPlan.Next(5, [.. (await cluster.SurveyAsync()).Servers.Select(server => server.Report)], hasKeys: _ => false);
+
+        Assert.IsType(isClosed ? typeof(ReshardStep.Run) : typeof(ReshardStep.Wait), step);
+    }
+
+    [Theory]
+    [InlineData("master", false)]
+    [InlineData("master,fail", true)]
+    public void A_first_node_whose_name_is_unknown_is_skipped_only_if_it_has_failed(string flags, bool isSkipped) => Assert.Equal(
+        isSkipped, CoordinatorLoop.HasFailed(ClusterNodesReply.Parse(Line("a", 1, flags, isNamed: false), new("n-2", 6379)), "n-1"));
 
     [Theory]
     [InlineData(3, null)]

@@ -3,6 +3,7 @@ using NodeAgent.Core;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
+using NodeAgent.Tests.Simulation.Runtime;
 using NodeAgent.Topologies.Cluster.Observation;
 using RedisLib;
 using RedisLib.Administration;
@@ -42,7 +43,9 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public (string? Machine, string? Zone) Placement => default;
 
-    public TimeProvider Time => TimeProvider.System;
+    public Scheduler Clock { get; } = new(seed: 0, trace: null);
+
+    public TimeProvider Time => Clock;
 
     public string BootId => "boot";
 
@@ -90,7 +93,11 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public string CreateId() => "id";
 
-    public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken = default) => Task.CompletedTask;
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken = default)
+    {
+        Clock.Run((long)delay.TotalMilliseconds);
+        return Task.CompletedTask;
+    }
 
     public Task<ServerExit> RunServerAsync(IReadOnlyList<string> settings) => throw new NotSupportedException();
 
@@ -98,7 +105,7 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public string? ExplainFailure(string node) => null;
 
-    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(false);
+    public Task<bool> IsServingAsync(string node) => Task.FromResult(false);
 
     public TopologyShape? ReadShape() => Node.Shape;
 

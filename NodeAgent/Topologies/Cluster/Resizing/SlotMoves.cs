@@ -56,8 +56,9 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return null;
         }
 
-        return !survey.IsCovered ? await _unowned.AssignAsync(survey)
-            : !HasOpenSlots(survey) ? null
+        var assignment = await _unowned.AssignAsync(survey);
+        return !survey.IsCovered || !HasOpenSlots(survey)
+            ? assignment
             : await RunAsync(survey, shards: 1, (run, token) => run.CloseOpenSlotsAsync(token), () => null)
                 ?? "finished an interrupted slot move";
     }

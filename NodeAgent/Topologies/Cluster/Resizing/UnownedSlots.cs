@@ -14,10 +14,11 @@ internal sealed class UnownedSlots(Node node)
     private (IReadOnlyList<SlotRange> Ranges, TimeSpan Since) _suspected = ([], default);
 
     /// <summary>Gives each such slot to the master that has its keys. Returns what it did, or null if it did nothing.</summary>
+    /// <remarks>Call it with every survey, so that a suspicion ends as soon as the slots have an owner.</remarks>
     public async Task<string?> AssignAsync(ClusterSurvey survey)
     {
         SlotRange[] all = [new(0, HashSlot.Count - 1)];
-        var ranges = survey.Missing.Count > 0
+        var ranges = survey.IsCovered || survey.Missing.Count > 0
             ? []
             : all.Except(survey.Servers.Select(server => server.Myself).Concat(survey.Absent.SelectMany(entries => entries)));
         _suspected = ranges.SequenceEqual(_suspected.Ranges) ? _suspected : (ranges, node.Now);
