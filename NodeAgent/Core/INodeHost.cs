@@ -65,8 +65,8 @@ internal interface INodeHost
     /// <summary>Returns advice if the last request to a node failed although its machine responded; otherwise, null.</summary>
     string? ExplainFailure(string node);
 
-    /// <summary>Returns whether a node's server accepts connections although its machine rejected the last request to its agent.</summary>
-    Task<bool> IsServingWithoutAgentAsync(string node);
+    /// <summary>Returns whether a node's server replies. It needs neither that node's agent nor its password.</summary>
+    Task<bool> IsServingAsync(string node);
 
     /// <summary>Returns the size that the platform currently declares, or null if it isn't known.</summary>
     TopologyShape? ReadShape();

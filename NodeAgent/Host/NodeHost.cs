@@ -127,7 +127,8 @@ internal sealed class NodeHost : INodeHost
 
     public string? ExplainFailure(string node) => _peers.ExplainFailure(node);
 
-    public Task<bool> IsServingWithoutAgentAsync(string node) => _peers.IsServingWithoutAgentAsync(node, _settings.Port);
+    public async Task<bool> IsServingAsync(string node) =>
+        (await Task.WhenAll((await _peers.LocateAsync(node)).Select(_server.Client.ProbeAsync))).Contains(true);
 
     public TopologyShape? ReadShape() => _orchestrator.ReadShape();
 

@@ -114,8 +114,7 @@ internal sealed class Candidacy(Shard shard)
 
     /// <summary>Returns whether a node that didn't reply may be the primary. It may have another version or node secret.</summary>
     private async Task<bool> HasUnmanagedServerAsync(List<NodeStatus> replies) =>
-        (await Task.WhenAll(Rules.Members.Except(replies.Select(reply => reply.Name)).Select(_node.Host.IsServingWithoutAgentAsync)))
-            .Contains(true);
+        (await Task.WhenAll(Rules.Members.Except(replies.Select(reply => reply.Name)).Select(_node.Host.IsServingAsync))).Contains(true);
 
     private Election Evaluate(List<NodeStatus> replies, TimeSpan waited)
     {

@@ -12,9 +12,8 @@ internal static class DamagedFiles
     public static async Task<bool> SetAsideAsync(Shard shard)
     {
         var (node, id) = (shard.Node, shard.Copy.Shard ?? ShardRules.OnlyShard);
-        shard.Problem = "the server can't read its files, and no other node is the primary. Repair the file that its log names, for "
-            + "example with redis-check-aof or redis-check-rdb, and restart the node.";
-        node.Host.Log("the server can't read its files. They are set aside once another node is the primary.");
+        node.Host.Log("the server can't read its files. They are set aside once another node is the primary. If none can be, repair the "
+            + "file that the server's log names, for example with redis-check-aof or redis-check-rdb, and restart the node.");
         while (!node.IsStopping)
         {
             var changed = node.Changed.Next;

@@ -2,7 +2,6 @@ using System.Net;
 using NodeAgent.Core;
 using NodeAgent.Core.Messages;
 using NodeAgent.Host.Common;
-using NodeAgent.Host.Network;
 
 namespace NodeAgent.Host.Channel;
 
@@ -13,8 +12,7 @@ namespace NodeAgent.Host.Channel;
 /// <param name="hints">The saved addresses, or null if only the results of lookups can be used.</param>
 internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task<IPAddress[]>> resolve, AddressHints? hints) : IDisposable
 {
-    /// <summary>The time for a lookup or a connection to a machine that has just responded. It allows for one lost packet.</summary>
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, PeerLink> _links = [];
     private AgentListener? _listener;
@@ -32,21 +30,12 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
 
     public string? ExplainFailure(string node) => _links.GetValueOrDefault(node)?.Failure;
 
-    /// <inheritdoc cref="INodeHost.IsServingWithoutAgentAsync"/>
-    /// <remarks>
-    /// It looks up the name, because another container may have taken the address that the node had. A lookup that times out proves
-    /// nothing, so it then tries the known addresses.
-    /// </remarks>
-    public async Task<bool> IsServingWithoutAgentAsync(string node, int serverPort)
+    /// <summary>Returns a node's current addresses. Another container may have taken the one that it had.</summary>
+    /// <remarks>A lookup that times out proves nothing, so the result is then the known addresses.</remarks>
+    public async Task<IReadOnlyList<IPAddress>> LocateAsync(string node)
     {
-        if (ExplainFailure(node) is null)
-        {
-            return false;
-        }
-
         var lookup = resolve(node);
-        var addresses = await Deadline.WaitAsync(lookup, ProbeTimeout) ? await lookup : GetLink(node).Addresses;
-        return (await Task.WhenAll(addresses.Select(address => Tcp.IsListeningAsync(address, serverPort, ProbeTimeout)))).Contains(true);
+        return await Deadline.WaitAsync(lookup, LookupTimeout) ? await lookup : GetLink(node).Addresses;
     }
 
     /// <summary>Closes all connections as an exit of the process would.</summary>

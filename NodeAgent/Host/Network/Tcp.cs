@@ -26,20 +26,6 @@ internal static class Tcp
         }
     }
 
-    public static async Task<bool> IsListeningAsync(IPAddress address, int port, TimeSpan timeout)
-    {
-        using var cancellation = new CancellationTokenSource(timeout);
-        try
-        {
-            await using var connection = await ConnectAsync(address, port, cancellation.Token);
-            return true;
-        }
-        catch (Exception exception) when (IsFailure(exception))
-        {
-            return false;
-        }
-    }
-
     /// <summary>Returns a TLS policy that trusts only these CA certificates, and never contacts another server.</summary>
     public static X509ChainPolicy Trust(X509Certificate2Collection authorities)
     {

@@ -12,6 +12,9 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>The maximum number of idle connections to other servers. The one that has been idle longest is closed first.</summary>
     private const int MaxIdle = 64;
 
+    /// <summary>The time for a new connection and one reply. It allows for one lost packet.</summary>
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     private readonly List<Pooled> _idle = [];
     private ServerConnection? _own;
 
@@ -43,6 +46,14 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
         }
 
         return replies;
+    }
+
+    /// <summary>Returns whether a server replies at an address. A proxy accepts connections even if no server is running.</summary>
+    /// <remarks>It sends no password, because the address may belong to someone else.</remarks>
+    public async Task<bool> ProbeAsync(IPAddress address)
+    {
+        using var connection = new ServerConnection(token => ConnectAsync(new($"{address}", port), token), authenticate: null, names);
+        return await connection.SendAsync([RedisCommand.Create("PING")], ProbeTimeout) is not null;
     }
 
     /// <summary>Closes the connection to this node's server after an exit. A process that the server forked can keep it open.</summary>

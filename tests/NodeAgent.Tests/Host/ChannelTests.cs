@@ -57,22 +57,16 @@ public sealed class ChannelTests
     }
 
     [Fact]
-    public async Task A_node_without_an_agent_is_serving_only_if_its_name_leads_to_a_server()
+    public async Task A_node_is_located_at_its_known_address_only_if_the_lookup_times_out()
     {
-        var port = FreePorts.Next();
         await using var first = await StartFirstAsync();
         Assert.Null(await first.AskAsync("cache-2"));
-        Assert.False(await first.IsServingWithoutAgentAsync("cache-2", port));
-
-        using var server = new TcpListener(IPAddress.Loopback, port);
-        server.Start();
-        Assert.True(await first.IsServingWithoutAgentAsync("cache-2", port));
 
         first.Resolve = () => new TaskCompletionSource<IPAddress[]>().Task;
-        Assert.True(await first.IsServingWithoutAgentAsync("cache-2", port));
+        Assert.Equal([IPAddress.Loopback], await first.LocateAsync("cache-2"));
 
         first.Resolve = () => Task.FromResult<IPAddress[]>([]);
-        Assert.False(await first.IsServingWithoutAgentAsync("cache-2", port));
+        Assert.Empty(await first.LocateAsync("cache-2"));
     }
 
     [Fact]

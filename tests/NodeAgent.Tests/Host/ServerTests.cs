@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Host.Common;
@@ -45,6 +47,21 @@ public sealed class ServerTests
         Assert.Null(await killed.SendAsync(TimeSpan.FromHours(1), RedisCommand.Create("PING")).WaitAsync(Eventually.DefaultDeadline));
         Assert.Equal(1, (await invalid.Exit).Code);
         Assert.Contains("no-such-setting", (await invalid.Exit).Output);
+    }
+
+    [Fact]
+    public async Task A_probe_finds_a_server_that_needs_a_password_but_not_a_listener_that_never_replies()
+    {
+        await using var server = new TestServer();
+        server.Start(["requirepass other"]);
+        await Eventually.Is(server.ProbeAsync);
+        await server.QueryAsync("SHUTDOWN", "NOSAVE");
+        await server.Exit;
+
+        using var proxy = new TcpListener(IPAddress.Loopback, server.Port);
+        proxy.Start();
+
+        Assert.False(await server.ProbeAsync());
     }
 
     [Theory]

@@ -51,8 +51,7 @@ internal sealed class TestPeer : IAgent, IAsyncDisposable
 
     public Task<string?> ExplainAsync(string node) => Loop.CallAsync(() => _network.ExplainFailure(node));
 
-    public Task<bool> IsServingWithoutAgentAsync(string node, int port) =>
-        Loop.RunAsync(() => _network.IsServingWithoutAgentAsync(node, port));
+    public Task<IReadOnlyList<IPAddress>> LocateAsync(string node) => Loop.RunAsync(() => _network.LocateAsync(node));
 
     public async Task<NodeStatus> HandleAsync(Request request)
     {

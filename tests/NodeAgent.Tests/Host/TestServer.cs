@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using NodeAgent.Core;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
@@ -68,6 +69,8 @@ internal sealed class TestServer : IAsyncDisposable
     /// <summary>Sends a command on a pooled connection.</summary>
     public Task<IReadOnlyList<RespValue>?> SendAsync(int port, RedisCommand command) =>
         _loop.RunAsync(() => _server!.Client.SendAsync(new("127.0.0.1", port), [command], Eventually.DefaultDeadline));
+
+    public Task<bool> ProbeAsync() => _loop.RunAsync(() => _server!.Client.ProbeAsync(IPAddress.Loopback));
 
     public async Task<string?> QueryAsync(string name, params RedisArgument[] arguments) =>
         (await SendAsync(Eventually.DefaultDeadline, RedisCommand.Create(name, arguments)))?[0].AsString();

@@ -187,8 +187,7 @@ internal sealed class SimulatedHost : INodeHost
 
     public string? ExplainFailure(string node) => null;
 
-    public Task<bool> IsServingWithoutAgentAsync(string node) => Task.FromResult(
-        World.Network.Reach(_node, node) is { Server.Process.IsAlive: true } other && other.HasOtherSecret != _node.HasOtherSecret);
+    public Task<bool> IsServingAsync(string node) => Task.FromResult(World.Network.Reach(_node, node)?.Server?.Process.IsResponsive == true);
 
     public TopologyShape? ReadShape() => World.Shape;
 
