@@ -187,7 +187,8 @@ internal sealed class SimulatedHost : INodeHost
 
     public string? ExplainFailure(string node) => null;
 
-    public Task<bool> IsServingAsync(string node) => Task.FromResult(World.Network.Reach(_node, node)?.Server?.Process.IsResponsive == true);
+    public Task<bool> IsServingAsync(string node) =>
+        Task.FromResult(World.Network.Reach(_node, node)?.Server?.Process.IsResponsive == true);
 
     public TopologyShape? ReadShape() => World.Shape;
 
