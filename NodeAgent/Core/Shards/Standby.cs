@@ -20,6 +20,9 @@ internal sealed class Standby(Shard shard)
     private string? _loggedReason;
     private string? _attachedKey;
 
+    /// <summary>Whether the server has been a primary since it last followed one, so that clients may still take it for one.</summary>
+    private bool _wasPrimary;
+
     /// <summary>Gets or sets an operator's request to promote this node.</summary>
     public TaskCompletionSource<CommandResult>? PromotionRequest { get; set; }
 
@@ -42,6 +45,7 @@ internal sealed class Standby(Shard shard)
             }
             else if (await StepAsync(server) is { } promotion)
             {
+                _wasPrimary = true;
                 return promotion;
             }
 
@@ -128,8 +132,9 @@ internal sealed class Standby(Shard shard)
         _node.Host.ReportPrimary(term.Primary);
 
         // Clients that are released before the sentinels know the new primary would return to this node.
-        if (!term.AwaitsSentinel && await shard.Gate.UnpauseAsync())
+        if (!term.AwaitsSentinel && (await shard.Gate.UnpauseAsync() || _wasPrimary))
         {
+            _wasPrimary = false;
             await shard.Rules.AfterDemotionAsync();
         }
 

@@ -158,6 +158,16 @@ public sealed class FailureScripts
     });
 
     [Fact]
+    public void A_primary_that_was_replaced_during_a_partition_disconnects_its_clients() => RunLossy([Sentinel], world =>
+    {
+        var former = world.GetPrimary();
+        former.Redis!.HasDisconnectedClients = false;
+        world.Faults.Isolate(former, LongWait);
+        world.Wait(LongWait + FailoverTime);
+        Assert.True(former.Redis.HasDisconnectedClients);
+    });
+
+    [Fact]
     public void A_primary_that_its_replicas_confirm_keeps_accepting_writes_without_sentinels() => Run([Sentinel], world =>
     {
         world.GetSentinels().ForEach(sentinel => sentinel.LosePower());

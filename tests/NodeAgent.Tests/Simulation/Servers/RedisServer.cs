@@ -44,6 +44,8 @@ internal sealed class RedisServer : Server
     /// <summary>Gets the time at which the server started or was last promoted.</summary>
     public long MasterSince { get; private set; }
 
+    public bool HasDisconnectedClients { get; set; }
+
     public int Priority => Get("replica-priority", 100);
 
     public string AnnouncedHost => Get("replica-announce-ip", Node.Address);
@@ -286,6 +288,7 @@ internal sealed class RedisServer : Server
             case ["CLIENT", "KILL", "USER", var user]:
                 return RespValue.Integer(Replication.DropReplicas(link => link.User == user));
             case ["CLIENT", "KILL", "TYPE", "normal" or "pubsub"]:
+                HasDisconnectedClients = true;
                 return RespValue.Integer(0);
             case ["ACL", "DELUSER", var user]:
                 Replication.DropReplicas(link => link.User == user);
