@@ -113,7 +113,13 @@ public sealed class ChannelTests
         await using var second = await StartSecondAsync();
         Assert.NotNull(await first.AskAsync("cache-2"));
         using var resume = new ManualResetEventSlim();
-        second.Loop.Post(() => resume.Wait(Eventually.DefaultDeadline));
+        var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        second.Loop.Post(() =>
+        {
+            paused.SetResult();
+            resume.Wait(Eventually.DefaultDeadline);
+        });
+        await paused.Task;
 
         // A request that outlasts the pause fails only if its connection is dropped.
         var dropped = first.AskAsync("cache-2", timeout: TimeSpan.FromHours(1));
