@@ -61,8 +61,8 @@ internal sealed partial class WriteCheck<T>(
             throw CreateUnhealthyFailure("before the check");
         }
 
-        // Make TLS clients reconnect before the first write. A write that failed during that reconnection would have an unknown outcome,
-        // which could hide a duplicate.
+        // To drop a reply, the relay must decrypt TLS, which forces clients to reconnect. Start decrypting before the first write, because
+        // a write that fails during the reconnection has an unknown outcome and could hide a duplicate.
         var check = fault.Definition.Network?.Invoke(topology.Name) is NetworkFault.DropReply
             ? topology.Controller.Faults.DecryptDuringAsync(() => CheckAsync(cancellationToken), cancellationToken)
             : CheckAsync(cancellationToken);

@@ -65,7 +65,7 @@ internal interface INodeHost
     /// <summary>Returns advice if the last request to a node failed although its machine responded; otherwise, null.</summary>
     string? ExplainFailure(string node);
 
-    /// <summary>Returns whether a node's server replies. It needs neither that node's agent nor its password.</summary>
+    /// <summary>Sends <c>PING</c> directly to another node's server, bypassing its agent, and returns whether it replies.</summary>
     Task<bool> IsServingAsync(string node);
 
     /// <summary>Returns the size that the platform currently declares, or null if it isn't known.</summary>

@@ -68,7 +68,7 @@ internal sealed class Election
     /// <summary>Gets a value indicating whether the shard has had no primary for the detection time.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>Gets the addresses of the replicas that were connected to the last primary when it last reported to this node.</summary>
+    /// <summary>Gets the addresses of the connected replicas, as listed in the primary's last heartbeat.</summary>
     public IReadOnlyList<NodeAddress> LinkedReplicas { get; init; } = [];
 
     /// <summary>Gets the nodes that this node may resume without, because they were already unreachable when it was the primary.</summary>
@@ -131,7 +131,7 @@ internal sealed class Election
             return new Decision.Wait($"waiting for {chosen.Name} to receive the last writes of its primary");
         }
 
-        // A replica that is slow to reply may have received writes after the primary's last heartbeat.
+        // Wait for every replica in the last heartbeat. An unresponsive replica might have more writes than the candidate.
         if (isEarly && !LinkedReplicas.All(HasReplied) && Missing.FirstOrDefault(one => one != Ballot.Primary) is { } slow)
         {
             return new Decision.Wait($"waiting for {slow}, which may have received more writes than {chosen.Name}");

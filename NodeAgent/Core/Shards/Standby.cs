@@ -20,7 +20,7 @@ internal sealed class Standby(Shard shard)
     private string? _loggedReason;
     private string? _attachedKey;
 
-    /// <summary>Whether the server has been a primary since it last followed one, so that clients may still take it for one.</summary>
+    /// <summary>Whether the server was promoted, so that its clients must be disconnected when it becomes a replica again.</summary>
     private bool _wasPrimary;
 
     /// <summary>Gets or sets an operator's request to promote this node.</summary>

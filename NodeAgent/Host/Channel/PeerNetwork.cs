@@ -30,8 +30,8 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
 
     public string? ExplainFailure(string node) => _links.GetValueOrDefault(node)?.Failure;
 
-    /// <summary>Returns a node's current addresses. Another container may have taken the one that it had.</summary>
-    /// <remarks>A lookup that times out proves nothing, so the result is then the known addresses.</remarks>
+    /// <summary>Resolves a node's host name, or returns the cached addresses if the DNS lookup times out.</summary>
+    /// <remarks>DNS takes precedence, because a cached address might have been reassigned to another container.</remarks>
     public async Task<IReadOnlyList<IPAddress>> LocateAsync(string node)
     {
         var lookup = resolve(node);

@@ -12,7 +12,7 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>The maximum number of idle connections to other servers. The one that has been idle longest is closed first.</summary>
     private const int MaxIdle = 64;
 
-    /// <summary>The time for a new connection and one reply. It allows for one lost packet.</summary>
+    /// <summary>The timeout for connecting and receiving a reply. It allows for one TCP retransmission.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly List<Pooled> _idle = [];
@@ -48,8 +48,11 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
         return replies;
     }
 
-    /// <summary>Returns whether a server replies at an address. A proxy accepts connections even if no server is running.</summary>
-    /// <remarks>It sends no password, because the address may belong to someone else.</remarks>
+    /// <summary>Sends <c>PING</c> to an address, and returns whether any reply arrives, including an error.</summary>
+    /// <remarks>
+    /// A successful connection isn't enough, because a proxy accepts connections even if the server is down. The probe doesn't
+    /// authenticate, because the address might belong to an unrelated server.
+    /// </remarks>
     public async Task<bool> ProbeAsync(IPAddress address)
     {
         using var connection = new ServerConnection(token => ConnectAsync(new($"{address}", port), token), authenticate: null, names);

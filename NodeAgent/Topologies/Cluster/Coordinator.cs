@@ -57,7 +57,8 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
         var haveMet = (isFormed || assignment is not null) && await _formation.IntroduceAsync(survey);
         var progress = assignment ?? (CanReshard ? await Moves.RecoverAsync(survey) : null) ?? FindObstacle(survey, shape);
 
-        // Forgetting an ID closes the slots that were moving to it. That's safe during a recovery only if no replica can have their keys.
+        // CLUSTER FORGET also cancels any slot migration to the forgotten node. While another step is pending, send it only if the
+        // cluster has no replicas, because a replica might hold keys that were already migrated.
         if ((progress is null || layout.TrueForAll(one => one.MasterId is null)) && LayoutReader.FindOldIds(survey) is [_, ..] oldIds)
         {
             await Removal.ForgetAsync(node, survey, oldIds);

@@ -26,8 +26,11 @@ internal sealed class CoordinatorLoop(
     private (TopologyShape Shape, string? Text)? _progress;
     private IReadOnlyList<ClusterNode>? _settledView;
 
-    /// <summary>Returns whether a view shows a member as failed.</summary>
-    /// <remarks>Gossip has no names, so a member that failed before this node joined has an entry without a name.</remarks>
+    /// <summary>Returns whether the output of <c>CLUSTER NODES</c> marks the named node as failed.</summary>
+    /// <remarks>
+    /// Gossip messages don't include host names, so a node that failed before this node joined is listed without one. If no entry has
+    /// the name, any failed entry without a host name counts as a match.
+    /// </remarks>
     public static bool HasFailed(IReadOnlyList<ClusterNode> view, string name) => view.Any(entry => entry.HostName == name)
         ? view.All(entry => entry.HostName != name || entry.HasFailed)
         : view.Any(entry => entry is { HostName: null, HasFailed: true });

@@ -27,7 +27,7 @@ internal static class OpenSlotPlan
             var named = nodes.FirstOrDefault(node => node.Myself!.Id == id)?.Myself;
             target = others.Find(master => master.Myself!.Id == (named?.MasterId ?? id)) ?? others.Find(master => hasKeys(master));
 
-            // Unless a replica has replaced it, a target that is down can have keys that no responding node has.
+            // If the migration target is down, it might hold the only copy of some keys. Wait for it, unless it has failed over.
             var isReplaced = nodes.Count > masters.Count && nodes.SelectMany(node => node.Nodes).All(node => node.MasterId != id);
             if (target is null && named is null && !isReplaced)
             {

@@ -14,7 +14,7 @@ internal sealed class UnownedSlots(Node node)
     private (IReadOnlyList<SlotRange> Ranges, TimeSpan Since) _suspected = ([], default);
 
     /// <summary>Gives each such slot to the master that has its keys. Returns what it did, or null if it did nothing.</summary>
-    /// <remarks>Call it with every survey, so that a suspicion ends as soon as the slots have an owner.</remarks>
+    /// <remarks>Call this method for every survey, so that the confirmation timer is reset when the slots have an owner again.</remarks>
     public async Task<string?> AssignAsync(ClusterSurvey survey)
     {
         SlotRange[] all = [new(0, HashSlot.Count - 1)];

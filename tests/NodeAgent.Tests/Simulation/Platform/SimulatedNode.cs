@@ -54,7 +54,7 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
 
     public double PacketLoss { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether the agent rejects new connections to and from the other agents.</summary>
+    /// <summary>Gets or sets a value indicating whether the node has a different secret, so that agent handshakes with it fail.</summary>
     public bool HasOtherSecret { get; set; }
 
     /// <summary>Gets or sets the number of faults that currently affect this node.</summary>

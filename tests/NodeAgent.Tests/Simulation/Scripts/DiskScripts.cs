@@ -103,7 +103,8 @@ public sealed class DiskScripts
         {
             var (former, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
 
-            // The replica misses no write while it restarts, so its primary records no floor for it.
+            // Stop writes during the restart. Otherwise, the primary would record a floor for the replica, and that floor would prevent
+            // the promotion even without the rule under test.
             world.Quiesce();
             replica.Kill(restartAfter: 0);
             world.Wait(3000);
