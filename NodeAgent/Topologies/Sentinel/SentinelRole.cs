@@ -50,7 +50,7 @@ internal sealed class SentinelRole : Role
     {
         // A stopping sentinel keeps voting briefly, so that a primary that stops at the same time can record its last write.
         TimeSpan? end = null;
-        while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end))
+        while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end) && !(_node.IsStopping && _voter.HasPrimaryEnded))
         {
             end ??= _node.IsStopping ? _node.Now + ReplicaStop.Linger : null;
             var changed = _node.Changed.Next;
