@@ -29,6 +29,9 @@ internal enum RequestKind
 
     /// <summary>Asks a cluster's first node to stop moving slots for a while. The result is a success once no slot is moving.</summary>
     PauseResharding,
+
+    /// <summary>Asks a cluster's second node to read, save or delete its copy of a file that describes a slot move.</summary>
+    MoveFile,
 }
 
 /// <summary>Holds the hashes of the password that a node had, and of the one that it has been updated to.</summary>
@@ -54,7 +57,7 @@ internal sealed record Request(RequestKind Kind, string Sender)
     /// <summary>Gets the term that a heartbeat renews, or that a handover ends.</summary>
     public Term? Term { get; init; }
 
-    /// <summary>Gets the name and the arguments of an operator's command.</summary>
+    /// <summary>Gets the name and the arguments of an operator's command, or the arguments of another kind of request.</summary>
     public IReadOnlyList<string>? Command { get; init; }
 
     /// <summary>Gets the ID of the Raft member that the request is about.</summary>

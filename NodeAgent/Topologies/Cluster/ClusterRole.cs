@@ -76,6 +76,7 @@ internal sealed class ClusterRole : ShardRole
     {
         { Kind: RequestKind.HandOver, Command: [var successor] } => status with { Result = await HandOverAsync(successor) },
         { Kind: RequestKind.PauseResharding } => status with { Result = new(_coordinator.PauseMoves(), "") },
+        { Kind: RequestKind.MoveFile } => status with { Result = await MoveFiles.HandleAsync(_node, request.Command) },
         _ => await base.HandleAsync(request, status),
     };
 

@@ -84,7 +84,7 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
                 ?? $"removing {string.Join(", ", forget.Nodes.Select(one => one.Name ?? one.Id))}",
             _ when step is LayoutStep.Reshard || (CanReshard && Moves.IsUnfinished) =>
                 await Moves.MoveAsync(survey, shape, shards, announce) ?? $"the cluster has {shards} shards",
-            _ => CanReshard && Moves.UnrestoredNode is { } name ? $"waiting for {name} to respond" : null,
+            _ => CanReshard && Moves.AwaitedNode is { } name ? $"waiting for {name} to respond" : null,
         };
     }
 

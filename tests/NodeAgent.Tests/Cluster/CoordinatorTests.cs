@@ -184,6 +184,35 @@ public sealed class CoordinatorTests
         Assert.Equal(fails, cluster.Volume.Count > 0);
     }
 
+    [Fact]
+    public async Task A_first_node_that_lost_its_volume_continues_the_move_from_the_copies_on_the_second_node()
+    {
+        var cluster = new ScriptedCluster().Agree(Masters);
+        var files = new MoveFiles(cluster.Node);
+        Assert.True(await files.SaveAsync(MoveFiles.Marker, ""));
+        Assert.True(await files.SaveAsync(MoveFiles.Settings, "n-3 maxmemory run 100\n"));
+        cluster.Volume.Clear();
+
+        var moves = new SlotMoves(cluster.Node, (_, _) => throw new NotSupportedException());
+        await moves.RecoverAsync(await cluster.SurveyAsync());
+
+        Assert.True(moves.IsUnfinished);
+        Assert.Equal(["n-3 CONFIG SET maxmemory 100"], cluster.Changes);
+        Assert.Equal([MoveFiles.Marker], cluster.Second.Volume.Keys);
+    }
+
+    [Fact]
+    public async Task A_file_of_a_move_is_kept_until_the_second_node_has_deleted_its_copy()
+    {
+        var cluster = new ScriptedCluster().Agree(Masters);
+        var files = new MoveFiles(cluster.Node);
+        await files.SaveAsync(MoveFiles.Marker, "");
+        cluster.Views.Remove(2);
+
+        Assert.False(await files.DeleteAsync(MoveFiles.Marker));
+        Assert.Contains(MoveFiles.Marker, cluster.Volume);
+    }
+
     private static async Task<string?> StepAsync(ScriptedCluster cluster) =>
         await new Coordinator(cluster.Node, (_, _) => throw new NotSupportedException(), _ => { })
             .StepAsync(await cluster.SurveyAsync(), cluster.Node.Shape);

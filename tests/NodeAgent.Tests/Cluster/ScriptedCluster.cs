@@ -5,6 +5,7 @@ using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
 using NodeAgent.Tests.Simulation.Runtime;
 using NodeAgent.Topologies.Cluster.Observation;
+using NodeAgent.Topologies.Cluster.Resizing;
 using RedisLib;
 using RedisLib.Administration;
 using RedisLib.Resp;
@@ -32,6 +33,9 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
     public List<string> Changes { get; } = [];
 
     public Dictionary<string, string> Volume { get; } = [];
+
+    /// <summary>Gets the host that stores the files of the node n-2.</summary>
+    public ScriptedCluster Second => field ??= new();
 
     public int Requests { get; private set; }
 
@@ -73,10 +77,14 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public Task<ClusterSurvey> SurveyAsync() => ClusterSurvey.ReadAsync(Node, GetStatus(1));
 
-    public Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout)
+    public async Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout)
     {
         Requests++;
-        return Task.FromResult(int.Parse(node[2..]) is var number && Views.ContainsKey(number) ? GetStatus(number) : null);
+        var number = int.Parse(node[2..]);
+        return !Views.ContainsKey(number) ? null
+            : (number, request.Kind) is (2, RequestKind.MoveFile)
+                ? GetStatus(number) with { Result = await MoveFiles.HandleAsync(Second.Node, request.Command) }
+            : GetStatus(number);
     }
 
     public Task<IReadOnlyList<RespValue>?> SendAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout) =>

@@ -10,21 +10,24 @@ namespace NodeAgent.Topologies.Cluster.Resizing;
 internal sealed record ChangedSetting(string Node, string Name, string RunId, string Value);
 
 /// <summary>Stores the settings that a resize has changed, so that they're restored even after a crash.</summary>
-internal sealed class SettingsFile(Node node)
+/// <remarks>The file has a line for each setting: NODE NAME RUN_ID VALUE.</remarks>
+internal sealed class SettingsFile(Node node, MoveFiles files)
 {
-    /// <summary>The name of the file. It has a line for each setting: NODE NAME RUN_ID VALUE.</summary>
-    private const string FileName = "resharding-settings-v1";
-
     public static RedisCommand RunIdQuery { get; } = RedisCommand.Create("INFO", "server");
 
-    public IReadOnlyList<ChangedSetting> Settings { get; private set; } =
-    [
-        .. (node.Host.Files.Read(FileName) ?? "").Split('\n').Select(line => line.Split(' ', 4)).Where(fields => fields.Length == 4)
-            .Select(fields => new ChangedSetting(fields[0], fields[1], fields[2], fields[3])),
-    ];
+    /// <inheritdoc cref="MoveFiles.Advice"/>
+    public string Advice => files.Advice;
+
+    public IReadOnlyList<ChangedSetting> Settings { get; private set; } = [];
 
     public static string? ParseRunId(RespValue? reply) =>
         reply is { IsError: false } info ? InfoReply.Parse(info.AsString()).GetValueOrDefault("run_id") : null;
+
+    public void Load() => Settings =
+    [
+        .. (node.Host.Files.Read(MoveFiles.Settings) ?? "").Split('\n').Select(line => line.Split(' ', 4))
+            .Where(fields => fields.Length == 4).Select(fields => new ChangedSetting(fields[0], fields[1], fields[2], fields[3])),
+    ];
 
     /// <summary>Saves a setting unless the same run already has a value for it. Returns the value to restore, or null on failure.</summary>
     public async Task<string?> AddAsync(ChangedSetting setting)
@@ -61,10 +64,11 @@ internal sealed class SettingsFile(Node node)
         && (runId != setting.RunId || (setting.Name != except
             && await server.RunAsync(node.Host, RedisCommand.Create("CONFIG", "SET", setting.Name, setting.Value)) is null));
 
-    private Task<bool> SaveAsync(IReadOnlyList<ChangedSetting> settings)
+    private async Task<bool> SaveAsync(IReadOnlyList<ChangedSetting> settings)
     {
-        Settings = settings;
         var text = string.Concat(settings.Select(setting => $"{setting.Node} {setting.Name} {setting.RunId} {setting.Value}\n"));
-        return settings.Count == 0 ? node.Host.Files.DeleteAsync(FileName) : node.Host.Files.SaveAsync(FileName, text);
+        var isSaved = await (settings.Count == 0 ? files.DeleteAsync(MoveFiles.Settings) : files.SaveAsync(MoveFiles.Settings, text));
+        Settings = isSaved ? settings : Settings;
+        return isSaved;
     }
 }

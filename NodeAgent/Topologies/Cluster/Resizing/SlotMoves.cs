@@ -11,12 +11,6 @@ namespace NodeAgent.Topologies.Cluster.Resizing;
 /// <param name="handOver">Asks a master to hand its role to a replica.</param>
 internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResult>> handOver)
 {
-    /// <summary>
-    /// The file that exists from the start of a move until its end. Without it, open slots and an uneven distribution are left alone,
-    /// because an operator may be moving slots.
-    /// </summary>
-    private const string MarkerFile = "resharding";
-
     /// <summary>A file that version 0.7 kept during a move.</summary>
     private const string TimeoutFile = "resharding-timeout-v1";
 
@@ -26,17 +20,22 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
     /// <summary>The interval between attempts of a blocked move. Each one can read the size of every key.</summary>
     private static readonly TimeSpan BlockedInterval = TimeSpan.FromSeconds(10);
 
-    private readonly SettingsFile _settings = new(node);
+    private readonly MoveFiles _files = new(node);
     private readonly UnownedSlots _unowned = new(node);
     private (TopologyShape Shape, TimeSpan Until, string Reason)? _block;
     private TimeSpan _pausedUntil;
+    private bool _isLoaded;
     private bool _isRunning;
     private bool _isHandingOver;
 
-    public bool IsUnfinished { get; private set; } = node.Host.Files.Read(MarkerFile) is not null;
+    public bool IsUnfinished { get; private set; }
 
-    /// <summary>Gets the node that still has a temporary setting, or null.</summary>
-    public string? UnrestoredNode => _settings.Settings is [var first, ..] ? first.Node : null;
+    /// <summary>Gets a node that still has a temporary setting or might know of an unfinished move, or null.</summary>
+    public string? AwaitedNode => !_isLoaded ? _files.SecondNode : Settings.Settings is [var first, ..] ? first.Node : null;
+
+    private bool HasMarker => node.Host.Files.Read(MoveFiles.Marker) is not null;
+
+    private SettingsFile Settings => field ??= new(node, _files);
 
     private string? PauseReason => node.Now < _pausedUntil ? "pausing the slot move, because a primary is about to fail over" : null;
 
@@ -50,7 +49,15 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
     /// <summary>Cleans up after an interrupted move. Returns what it did, or null if there was nothing that it could do.</summary>
     public async Task<string?> RecoverAsync(ClusterSurvey survey)
     {
-        await _settings.RestoreAsync(survey, except: IsUnfinished ? TemporarySettings.EvictionPolicy : null);
+        if (!_isLoaded)
+        {
+            // Asking a node that is down would delay every repair by the request's timeout.
+            _isLoaded = survey.Find(_files.SecondNode) is not null && await _files.RestoreAsync();
+            IsUnfinished = HasMarker;
+            Settings.Load();
+        }
+
+        await Settings.RestoreAsync(survey, except: IsUnfinished ? TemporarySettings.EvictionPolicy : null);
         if (!IsUnfinished)
         {
             return null;
@@ -71,6 +78,11 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
     public async Task<string?> MoveAsync(ClusterSurvey survey, TopologyShape shape, int shards, Action<string> announce)
     {
         string? GetInterruption() => node.Shape == shape ? PauseReason : "canceled a slot move, because the size has changed";
+        if (!_isLoaded)
+        {
+            return $"waiting for {_files.SecondNode} to respond";
+        }
+
         if (HasOpenSlots(survey))
         {
             return "a hash slot is open, but this resize didn't open it. Finish its move, or close it with CLUSTER SETSLOT.";
@@ -82,10 +94,11 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return obstacle;
         }
 
-        IsUnfinished = IsUnfinished || await node.Host.Files.SaveAsync(MarkerFile, "");
-        if (!IsUnfinished)
+        var isSaved = await _files.SaveAsync(MoveFiles.Marker, "");
+        IsUnfinished = HasMarker;
+        if (!isSaved)
         {
-            return $"failed to create the file {MarkerFile}. Check that the volume of {node.Name} has free space.";
+            return $"failed to create the file {MoveFiles.Marker}. {_files.Advice}";
         }
 
         announce($"distributing the hash slots over {shards} shards");
@@ -94,8 +107,8 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return error;
         }
 
-        IsUnfinished = !await node.Host.Files.DeleteAsync(TimeoutFile) || !await node.Host.Files.DeleteAsync(MarkerFile);
-        return IsUnfinished ? $"failed to delete the file {MarkerFile}" : null;
+        IsUnfinished = !await node.Host.Files.DeleteAsync(TimeoutFile) || !await _files.DeleteAsync(MoveFiles.Marker);
+        return IsUnfinished ? $"failed to delete the file {MoveFiles.Marker}. {_files.Advice}" : null;
     }
 
     private static bool HasOpenSlots(ClusterSurvey survey) =>
@@ -109,7 +122,7 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return block.Reason;
         }
 
-        var (run, shape) = (new ReshardRun(node, survey, _settings, replica => HandOverAsync(survey, replica)), node.Shape);
+        var (run, shape) = (new ReshardRun(node, survey, Settings, replica => HandOverAsync(survey, replica)), node.Shape);
         _isRunning = true;
         var error = await run.RunAsync(shards, start, getInterruption);
         _isRunning = false;

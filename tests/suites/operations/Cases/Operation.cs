@@ -45,6 +45,11 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         Resize("remove-replica", size => size with { Replicas = size.Replicas + 1 }, size => size),
         Resize("add-shard", size => size, size => size with { Shards = 4 }) with { AppliesTo = world => world.IsCluster },
         Resize("remove-shard", size => size with { Shards = 4 }, size => size) with { AppliesTo = world => world.IsCluster },
+        new("add-shard-erase-first", (scene, _) => AddShardAndEraseFirstNodeAsync(scene))
+        {
+            AppliesTo = world => world is { IsLocal: false, IsCluster: true },
+            GetInitialSize = size => size,
+        },
         new("replica-to-shard", (scene, _) => TurnReplicaIntoShardAsync(scene))
         {
             AppliesTo = world => world is { IsLocal: false, IsCluster: true },
@@ -172,6 +177,27 @@ internal sealed record Operation(string Name, Func<Scene, Product, Task> RunAsyn
         }
 
         Array.ForEach(scene.Testbed.Writers, writer => writer.Start());
+    }
+
+    /// <summary>Replaces the disk of the node that coordinates a resize, after the first slot has moved.</summary>
+    private static async Task AddShardAndEraseFirstNodeAsync(Scene scene)
+    {
+        const int Shards = 4;
+        var (deployment, first) = (scene.Deployment, scene.Deployment.Servers[0]);
+        await scene.Testbed.ReplicateAllAsync();
+        var resize = deployment.ResizeAsync(deployment.World.DefaultSize with { Shards = Shards });
+        await Wait.UntilAsync(
+            async () => resize.IsCompleted || (await deployment.CountSlotsAsync(first)).Length == Shards, Deployment.RecoveryTimeout, 10);
+        await DownAsync(scene, first);
+        await PublishedDeployment.EraseAsync(first);
+        await UpAsync(scene, first);
+        await resize;
+        Array.ForEach(scene.Testbed.Writers, writer => writer.Start());
+        await Wait.UntilNoErrorAsync(
+            async () => await deployment.CountSlotsAsync(first) is var counts && counts.Length == Shards && counts.Distinct().Count() == 1
+                ? null
+                : $"the shards have {string.Join(", ", counts)} slots",
+            Deployment.RecoveryTimeout);
     }
 
     /// <summary>Adds a shard without adding nodes. The restart shows whether the former replica's files still have its keys.</summary>

@@ -20,6 +20,13 @@ internal static class Inspection
             || (await deployment.QueryAsync(node, "ROLE") is object[] and ["slave", string host, long port, ..]
                 && deployment.FindNode(host, port) == primary)));
 
+    /// <summary>Returns the number of slots of each shard, as a cluster node sees them.</summary>
+    public static async Task<long[]> CountSlotsAsync(this Deployment deployment, string node) =>
+    [
+        .. (await deployment.QueryAsync(node, "CLUSTER", "SLOTS") as object[] ?? []).Cast<object[]>()
+            .GroupBy(range => ((object[])range[2])[2], (_, ranges) => ranges.Sum(range => (long)range[1] - (long)range[0] + 1)),
+    ];
+
     public static async Task<string?> AskSentinelAsync(this Deployment deployment, string sentinel) =>
         await deployment.QueryAsync(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelService) is object[]
             and [string host, string port] ? deployment.FindNode(host, long.Parse(port)) : null;
