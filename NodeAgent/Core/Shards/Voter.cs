@@ -25,8 +25,8 @@ internal sealed class Voter(Node node, BallotFile ballots)
         .OfType<Term>()
         .Where(term => term.Start.Epoch >= ballots[term.Shard].Epoch);
 
-    /// <summary>Gets a value indicating whether a primary has sent its final notice, and this node has saved the floors in it.</summary>
-    public bool HasPrimaryEnded => ballots.IsSaved && _contacts.Values.Any(contact => contact.HasEnded);
+    /// <summary>Gets a value indicating whether a primary's agent has exited, and this node has saved the floors that it sent.</summary>
+    public bool HasPrimaryExited => ballots.IsSaved && _contacts.Values.Any(contact => contact.IsClosed);
 
     /// <summary>Handles a request that names a shard, and saves what it has promised before it returns.</summary>
     /// <param name="request">The request.</param>

@@ -50,7 +50,7 @@ internal sealed class SentinelRole : Role
     {
         // A stopping sentinel keeps voting briefly, so that a primary that stops at the same time can record its last write.
         TimeSpan? end = null;
-        while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end) && !(_node.IsStopping && _voter.HasPrimaryEnded))
+        while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end) && !(_node.IsStopping && _voter.HasPrimaryExited))
         {
             end ??= _node.IsStopping ? _node.Now + ReplicaStop.Linger : null;
             var changed = _node.Changed.Next;
@@ -90,7 +90,11 @@ internal sealed class SentinelRole : Role
         };
     }
 
-    public override void OnDisconnected(string node) => _voter.OnDisconnected(node);
+    public override void OnDisconnected(string node)
+    {
+        _voter.OnDisconnected(node);
+        _node.Changed.Raise();
+    }
 
     public override async Task<string?> ResizeAsync() =>
         await FindUnreadyAsync()

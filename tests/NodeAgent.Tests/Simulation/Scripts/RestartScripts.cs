@@ -1,3 +1,4 @@
+using NodeAgent.Core.Shards;
 using NodeAgent.Tests.Simulation.Checks;
 using NodeAgent.Tests.Simulation.Runs;
 using static NodeAgent.Tests.Simulation.Scripts.Script;
@@ -13,6 +14,15 @@ public sealed class RestartScripts
         world.RestartTogether(world.Nodes);
         world.AwaitWritable(FailoverTime);
         world.RestartTogether(world.Nodes);
+    });
+
+    [Fact]
+    public void A_sentinel_does_not_linger_after_its_primary_has_stopped() => Run([SentinelPair], world =>
+    {
+        world.GetReplicas().Append(world.GetPrimary()).ToList().ForEach(node => node.StopAndWait());
+        var sentinel = world.GetSentinels()[0];
+        sentinel.Stop();
+        Assert.True(world.Scheduler.RunUntil(() => !sentinel.IsRunning, (int)ReplicaStop.Linger.TotalMilliseconds));
     });
 
     [Fact]
