@@ -56,10 +56,7 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
         var isFormed = layout.Exists(one => one.Slots > 0);
         var haveMet = (isFormed || assignment is not null) && await _formation.IntroduceAsync(survey);
         var progress = assignment ?? (CanReshard ? await Moves.RecoverAsync(survey) : null) ?? FindObstacle(survey, shape);
-
-        // CLUSTER FORGET also cancels any slot migration to the forgotten node. While another step is pending, send it only if the
-        // cluster has no replicas, because a replica might hold keys that were already migrated.
-        if ((progress is null || layout.TrueForAll(one => one.MasterId is null)) && LayoutReader.FindOldIds(survey) is [_, ..] oldIds)
+        if (LayoutReader.FindIdsToForget(survey) is [_, ..] oldIds)
         {
             await Removal.ForgetAsync(node, survey, oldIds);
         }

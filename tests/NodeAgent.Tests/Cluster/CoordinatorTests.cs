@@ -1,4 +1,5 @@
 using NodeAgent.Topologies.Cluster;
+using NodeAgent.Topologies.Cluster.Layout;
 using NodeAgent.Topologies.Cluster.Resizing;
 using RedisLib.Administration;
 using RedisLib.Modes.Cluster;
@@ -211,6 +212,52 @@ public sealed class CoordinatorTests
 
         Assert.False(await files.DeleteAsync(MoveFiles.Marker));
         Assert.Contains(MoveFiles.Marker, cluster.Volume);
+    }
+
+    [Fact]
+    public async Task Settings_that_are_saved_concurrently_are_all_kept()
+    {
+        var disk = new TaskCompletionSource<bool>();
+        var cluster = new ScriptedCluster { SaveResult = disk.Task }.Agree(Masters);
+        var file = new SettingsFile(cluster.Node, new(cluster.Node));
+
+        var saves = Task.WhenAll(file.AddAsync(new("n-1", "maxmemory", "run", "1")), file.AddAsync(new("n-2", "maxmemory", "run", "2")));
+        disk.SetResult(true);
+        await saves;
+
+        Assert.Equal("n-1 maxmemory run 1\nn-2 maxmemory run 2\n", cluster.Second.Volume[MoveFiles.Settings]);
+        Assert.Equal(2, file.Settings.Count);
+    }
+
+    [Fact]
+    public async Task A_setting_can_be_saved_while_the_second_node_is_down_and_is_copied_when_it_returns()
+    {
+        var cluster = new ScriptedCluster().Agree(Masters);
+        var file = new SettingsFile(cluster.Node, new(cluster.Node));
+        cluster.Views.Remove(2);
+
+        Assert.Equal("lru", await file.AddAsync(new("n-3", "maxmemory-policy", "run", "lru")));
+        await file.RestoreAsync(await cluster.Agree(Masters).SurveyAsync(), except: "maxmemory-policy");
+
+        Assert.Equal("n-3 maxmemory-policy run lru\n", cluster.Second.Volume[MoveFiles.Settings]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_old_IDs_of_a_moves_target_are_kept_while_they_may_lead_to_its_keys(bool hasTargetRejoined)
+    {
+        var cluster = new ScriptedCluster(size: 6, replicasPerShard: 1).Agree(
+            $"{Masters[0]} [5->-old]",
+            Masters[1],
+            Masters[2],
+            Line("d", 4, "slave", "", "b"),
+            Line("e", 5, "master"),
+            Line("f", 6, "master"));
+        cluster.Views[1] = [.. cluster.Views[1], Line("old", 5, "master,fail"), Line("old-replica", 6, "slave,fail", "", "old")];
+        _ = hasTargetRejoined || cluster.Views.Remove(5);
+
+        Assert.Equal(hasTargetRejoined ? ["old-replica"] : [], LayoutReader.FindIdsToForget(await cluster.SurveyAsync()));
     }
 
     private static async Task<string?> StepAsync(ScriptedCluster cluster) =>

@@ -37,6 +37,9 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
     /// <summary>Gets the host that stores the files of the node n-2.</summary>
     public ScriptedCluster Second => field ??= new();
 
+    /// <summary>Gets or sets the task that every save returns. The file changes at once.</summary>
+    public Task<bool> SaveResult { get; set; } = Task.FromResult(true);
+
     public int Requests { get; private set; }
 
     public IReadOnlyList<ClusterNode> View => ClusterNodesReply.Parse(string.Join('\n', Views[1]), Node.Endpoint);
@@ -136,7 +139,7 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
     public Task<bool> SaveAsync(string path, string text)
     {
         Volume[path] = text;
-        return Task.FromResult(true);
+        return SaveResult;
     }
 
     public Task<bool> DeleteAsync(string path) => Task.FromResult(Find(path).TrueForAll(Volume.Remove));

@@ -20,8 +20,20 @@ internal static class LayoutReader
     }
 
     /// <summary>Returns the old IDs of nodes that lost their data and rejoined. Only a node itself can confirm its new ID.</summary>
-    public static List<string> FindOldIds(ClusterSurvey survey) =>
-        [.. ReadAbsent(survey).Where(node => IsReplaced(survey, node)).Select(node => node.Id)];
+    /// <remarks>
+    /// <c>CLUSTER FORGET</c> also closes the slots that are moving from or to an ID. A replica might have keys of those slots, so in a
+    /// cluster with replicas, the ID is kept until the move has been finished. So is the ID of a replica whose master might still return.
+    /// </remarks>
+    public static List<string> FindIdsToForget(ClusterSurvey survey)
+    {
+        var old = ReadAbsent(survey).Where(node => IsReplaced(survey, node)).ToList();
+        var hasReplicas = survey.Entries.Any(entry => entry.MasterId is not null);
+        var moving = survey.Servers.SelectMany(server => server.Myself.OpenSlots).Where(_ => hasReplicas)
+            .SelectMany(slot => new[] { slot.SourceId, slot.TargetId }).ToHashSet<string?>();
+        bool IsNeeded(LayoutNode node) =>
+            moving.Contains(node.Id) || (moving.Contains(node.MasterId) && !old.Exists(master => master.Id == node.MasterId));
+        return [.. old.Where(node => !IsNeeded(node)).Select(node => node.Id)];
+    }
 
     private static bool IsReplaced(ClusterSurvey survey, LayoutNode absent) => absent.Slots == 0 && survey.Find(absent.Name) is not null;
 

@@ -43,8 +43,11 @@ internal sealed class MoveFiles(Node node)
     public async Task<bool> RestoreAsync() => await RestoreAsync(Settings) && await RestoreAsync(Marker);
 
     /// <summary>Saves a file on both nodes, and returns whether that succeeded.</summary>
-    public async Task<bool> SaveAsync(string name, string text) =>
-        await node.Host.Files.SaveAsync(name, text) && await AskAsync(Save, name, text) is { IsSuccess: true };
+    public async Task<bool> SaveAsync(string name, string text) => await node.Host.Files.SaveAsync(name, text) && await CopyAsync(name);
+
+    /// <summary>Copies the current contents of a file to the second node, and returns whether that succeeded.</summary>
+    public async Task<bool> CopyAsync(string name) =>
+        node.Host.Files.Read(name) is { } text && await AskAsync(Save, name, text) is { IsSuccess: true };
 
     /// <summary>Deletes a file on both nodes, and returns whether that succeeded.</summary>
     public async Task<bool> DeleteAsync(string name) =>
@@ -57,6 +60,6 @@ internal sealed class MoveFiles(Node node)
     private async Task<CommandResult?> AskAsync(params string[] command)
     {
         var request = node.CreateRequest(RequestKind.MoveFile) with { Command = command };
-        return (await node.Peers.AskAsync(SecondNode, request, Shard.SaveTimeout))?.Result;
+        return await node.Peers.AskAsync([SecondNode], request, Shard.SaveTimeout) is [var reply] ? reply.Result : null;
     }
 }

@@ -15,10 +15,10 @@ internal sealed class SettingsFile(Node node, MoveFiles files)
 {
     public static RedisCommand RunIdQuery { get; } = RedisCommand.Create("INFO", "server");
 
-    /// <inheritdoc cref="MoveFiles.Advice"/>
-    public string Advice => files.Advice;
-
     public IReadOnlyList<ChangedSetting> Settings { get; private set; } = [];
+
+    /// <summary>Gets a value indicating whether the second node has the last change. If not, <see cref="RestoreAsync"/> retries.</summary>
+    public bool IsCopied { get; private set; } = true;
 
     public static string? ParseRunId(RespValue? reply) =>
         reply is { IsError: false } info ? InfoReply.Parse(info.AsString()).GetValueOrDefault("run_id") : null;
@@ -56,7 +56,7 @@ internal sealed class SettingsFile(Node node, MoveFiles files)
             }
         }
 
-        await RemoveAsync(finished.Contains);
+        await (IsCopied ? RemoveAsync(finished.Contains) : SaveAsync([.. Settings.Except(finished)]));
     }
 
     private async Task<bool> TryRestoreAsync(ClusterServer server, ChangedSetting setting, string? except) =>
@@ -64,11 +64,17 @@ internal sealed class SettingsFile(Node node, MoveFiles files)
         && (runId != setting.RunId || (setting.Name != except
             && await server.RunAsync(node.Host, RedisCommand.Create("CONFIG", "SET", setting.Name, setting.Value)) is null));
 
+    /// <summary>Returns whether this node has saved the settings. Open slots must also be closed while the second node is down.</summary>
     private async Task<bool> SaveAsync(IReadOnlyList<ChangedSetting> settings)
     {
+        // Update the list before the first await, because the resharding code changes several servers concurrently.
+        (Settings, IsCopied) = (settings, true);
         var text = string.Concat(settings.Select(setting => $"{setting.Node} {setting.Name} {setting.RunId} {setting.Value}\n"));
-        var isSaved = await (settings.Count == 0 ? files.DeleteAsync(MoveFiles.Settings) : files.SaveAsync(MoveFiles.Settings, text));
-        Settings = isSaved ? settings : Settings;
+        var isSaved = await (settings.Count == 0
+            ? files.DeleteAsync(MoveFiles.Settings)
+            : node.Host.Files.SaveAsync(MoveFiles.Settings, text));
+        var isCopied = isSaved && (settings.Count == 0 || await files.CopyAsync(MoveFiles.Settings));
+        IsCopied &= isCopied;
         return isSaved;
     }
 }

@@ -10,7 +10,7 @@ internal sealed class SettingsJournal(SettingsFile file, ReshardNodes nodes) : I
     {
         var runId = await ReadRunIdAsync(node) ?? throw new RedisAdministrationException($"{node} didn't respond");
         return await nodes.RunOnCoreAsync(() => file.AddAsync(new(nodes.Find(node).Name!, name, runId, value)))
-            ?? throw new RedisAdministrationException($"failed to save the value of {name}. {file.Advice}");
+            ?? throw new RedisAdministrationException($"failed to save the value of {name}. Check that the volume has free space.");
     }
 
     public async Task<bool?> HasRestartedAsync(RedisEndpoint node, string name) => await ReadRunIdAsync(node) is { } runId

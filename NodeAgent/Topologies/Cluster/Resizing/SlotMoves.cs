@@ -30,8 +30,9 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
 
     public bool IsUnfinished { get; private set; }
 
-    /// <summary>Gets a node that still has a temporary setting or might know of an unfinished move, or null.</summary>
-    public string? AwaitedNode => !_isLoaded ? _files.SecondNode : Settings.Settings is [var first, ..] ? first.Node : null;
+    /// <summary>Gets a node that still has a temporary setting or whose copies of the files are needed, or null.</summary>
+    public string? AwaitedNode =>
+        !_isLoaded || !Settings.IsCopied ? _files.SecondNode : Settings.Settings is [var first, ..] ? first.Node : null;
 
     private bool HasMarker => node.Host.Files.Read(MoveFiles.Marker) is not null;
 
@@ -51,8 +52,7 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
     {
         if (!_isLoaded)
         {
-            // Asking a node that is down would delay every repair by the request's timeout.
-            _isLoaded = survey.Find(_files.SecondNode) is not null && await _files.RestoreAsync();
+            _isLoaded = await _files.RestoreAsync();
             IsUnfinished = HasMarker;
             Settings.Load();
         }
