@@ -70,13 +70,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         var server = await shard.PollAsync();
         if (server is { IsMaster: true } && !IsOver)
         {
-            var position = new Position(Term.Start.Epoch, server.Offset);
-            shard.Copy.Lead(Term.Shard, position, server);
-            if (server.Changes != (_changes ??= server.Changes))
-            {
-                _changes = server.Changes;
-                Term = Term with { LastWrite = server.HasBacklog ? position : position with { Offset = server.Offset + 1 } };
-            }
+            shard.Copy.Lead(Term.Shard, new(Term.Start.Epoch, server.Offset), server);
+            RecordWrites(server);
         }
 
         return server;
@@ -122,9 +117,25 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         return true;
     }
 
+    private void RecordWrites(ServerState server)
+    {
+        if (server.Changes != (_changes ??= server.Changes))
+        {
+            _changes = server.Changes;
+            Term = Term with { LastWrite = new(Term.Start.Epoch, server.HasBacklog ? server.Offset : server.Offset + 1) };
+        }
+    }
+
     private async Task DemoteAsync()
     {
         IsOver = true;
+
+        // Record the writes since the last poll, for the floors that this node raises if it stops next. A handover has paused writes.
+        if (!IsHandingOver && await shard.Gate.CloseAsync() && await shard.PollAsync() is { IsMaster: true } server)
+        {
+            RecordWrites(server);
+        }
+
         RedisCommand[] commands = [RemoveReplicaUser, .. Rival is not null && Rules.KeepsReplacedPrimary ? [] : Rules.DemotionCommands];
         while (_node.IsServerRunning && !(await shard.Gate.CloseAsync() && await shard.PollAsync(commands) is not null))
         {

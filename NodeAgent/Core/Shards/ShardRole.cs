@@ -17,6 +17,7 @@ internal class ShardRole : Role
     private Primary? _primary;
     private Task<string?>? _handover;
     private bool _mustYield;
+    private bool _hasDeparted;
 
     /// <summary>The server's state when it was asked to shut down. It doesn't reply to the polls after that.</summary>
     private ServerState? _finalState;
@@ -57,6 +58,12 @@ internal class ShardRole : Role
 
         if (_node.IsServerRunning && _node.HasLoaded && !_node.IsRemoved)
         {
+            // A primary that stepped down and hasn't been replaced still has the newest data, so it must raise the floors too.
+            if (_primary is { } former && Shard.Copy.Source == _node.Name && !_hasDeparted)
+            {
+                await new Handover(Shard, former, _node.Now).DepartAsync();
+            }
+
             await ReplicaStop.LingerAsync(Shard);
         }
 
@@ -252,6 +259,7 @@ internal class ShardRole : Role
         }
 
         await new Handover(Shard, primary, deadline - Node.ReplyTimeout).DepartAsync();
+        _hasDeparted = true;
     }
 
     /// <summary>Keeps the data of a replaced primary until an operator has chosen between the two.</summary>

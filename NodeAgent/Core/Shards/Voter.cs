@@ -26,7 +26,7 @@ internal sealed class Voter(Node node, BallotFile ballots)
         .Where(term => term.Start.Epoch >= ballots[term.Shard].Epoch);
 
     /// <summary>Gets a value indicating whether a primary's agent has exited, and this node has saved the floors that it sent.</summary>
-    public bool HasPrimaryExited => ballots.IsSaved && _contacts.Values.Any(contact => contact.IsClosed);
+    public bool HasPrimaryExited => ballots.IsSaved && _contacts.Values.Any(contact => contact is { IsClosed: true, Term: not null });
 
     /// <summary>Handles a request that names a shard, and saves what it has promised before it returns.</summary>
     /// <param name="request">The request.</param>

@@ -1,3 +1,5 @@
+using NodeAgent.Core.Messages;
+using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
 using NodeAgent.Tests.Simulation.Checks;
 using NodeAgent.Tests.Simulation.Runs;
@@ -58,6 +60,26 @@ public sealed class RestartScripts
     {
         var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
         replica.Kill();
+        primary.StopAndWait();
+        replica.Start();
+        world.AssertNotWritable();
+    });
+
+    [Fact]
+    public void A_replica_waits_for_a_primary_that_stopped_after_a_failed_claim_had_deposed_it() => Run([SentinelPair], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        var claim = new Request(RequestKind.Claim, replica.Name)
+        {
+            Shard = ShardRules.OnlyShard,
+            Ballot = Ballot.Empty with { Epoch = world.Scheduler.GetUtcNow().ToUnixTimeMilliseconds() + 2, Primary = replica.Name },
+            Replaces = long.MaxValue,
+        };
+        replica.ReplicationLag = 500;
+        world.GetSentinels().Append(replica).ToList().ForEach(node => _ = primary.Host!.AskAsync(node.Name, claim, Node.ReplyTimeout));
+        world.Wait(100);
+        replica.Kill();
+        Assert.True(world.Scheduler.RunUntil(() => !primary.Redis!.Replication.IsMaster, FailoverTime));
         primary.StopAndWait();
         replica.Start();
         world.AssertNotWritable();
