@@ -47,6 +47,9 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
     /// <summary>Gets or sets a value indicating whether the platform starts the container again if it exits.</summary>
     public bool IsWanted { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the node was already stopping when a resize last removed it.</summary>
+    public bool WasRemovedWhileStopping { get; set; }
+
     public int LoadTime { get; set; } = world.Options.LoadTime;
 
     /// <summary>Gets or sets the time for which the replication stream to this node waits in its master's memory.</summary>

@@ -87,7 +87,12 @@ internal sealed class World
         Shape = shape;
         Add(Options.Topology, "cache", shape.Servers);
         Add(NodeKind.Sentinel, "cache-sentinel", shape.Sentinels);
-        before.Except(Members).ToList().ForEach(node => node.Stop());
+        foreach (var node in before.Except(Members).ToList())
+        {
+            node.WasRemovedWhileStopping = node.Host is { IsStopping: true };
+            node.Stop();
+        }
+
         Ledger.OnCopyLost();
         Members.Except(before).ToList().ForEach(node => node.StartAfter(Scheduler.Between(0, 500)));
     }

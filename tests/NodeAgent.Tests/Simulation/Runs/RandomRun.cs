@@ -252,7 +252,8 @@ internal sealed class RandomRun
         var shape = _world.Shape;
         _world.CancelAim();
         _faults.GiveUpDamagedFiles();
-        if (_world.Nodes.Exists(node => !_world.IsMember(node) && (node.LastFault + node.Faults > 0 || !node.IsRunning)))
+        if (_world.Nodes.Exists(node => !_world.IsMember(node)
+            && (node.LastFault + node.Faults > 0 || !node.IsRunning || node.WasRemovedWhileStopping)))
         {
             _world.Resize(_largest);
             _world.Recover();
