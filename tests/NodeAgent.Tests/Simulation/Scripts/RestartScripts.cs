@@ -73,12 +73,11 @@ public sealed class RestartScripts
         {
             Shard = ShardRules.OnlyShard,
             Ballot = Ballot.Empty with { Epoch = world.Scheduler.GetUtcNow().ToUnixTimeMilliseconds() + 2, Primary = replica.Name },
-            Replaces = long.MaxValue,
+            IsForced = true,
         };
-        replica.ReplicationLag = 500;
-        world.GetSentinels().Append(replica).ToList().ForEach(node => _ = primary.Host!.AskAsync(node.Name, claim, Node.ReplyTimeout));
-        world.Wait(100);
         replica.Kill();
+        world.Wait(300);
+        _ = world.GetSentinels()[0].Host!.AskAsync(primary.Name, claim, Node.ReplyTimeout);
         Assert.True(world.Scheduler.RunUntil(() => !primary.Redis!.Replication.IsMaster, FailoverTime));
         primary.StopAndWait();
         replica.Start();
