@@ -27,7 +27,8 @@ internal sealed record Ballot(long Epoch, string? Primary, IReadOnlyDictionary<s
         Dictionary<string, Position>? raised = null;
         foreach (var (node, floor) in floors.Where(floor => floor.Value > GetFloor(floor.Key)))
         {
-            (raised ??= new(Floors))[node] = floor;
+            raised ??= new(Floors);
+            raised[node] = floor > raised.GetValueOrDefault(node) ? floor : raised[node];
         }
 
         return raised is null ? this : this with { Floors = raised };

@@ -118,6 +118,10 @@ internal sealed class Persistence(Node node)
         return Current == Configured;
     }
 
+    /// <summary>Flushes the AOF to the disk, which the server does only once a second. Returns false on failure.</summary>
+    public async Task<bool> FlushAsync() => Current != StorageFormat.Aof || !(await Task.WhenAll(
+        Files.List(AofDirectory).Where(IsAofData).Select(file => Files.FlushAsync($"{AofDirectory}/{file}")))).Contains(false);
+
     public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 
     /// <summary>Moves the server's files into a directory, replacing its earlier contents. Returns false on failure.</summary>
@@ -137,6 +141,9 @@ internal sealed class Persistence(Node node)
         (GetAofTime() is null && Files.GetWriteTime(Snapshot) is null || await Files.DeleteAsync(directory))
         && await Files.MoveAsync(AofDirectory, $"{directory}/{AofDirectory}")
         && await Files.MoveAsync(AofName, $"{directory}/{AofName}");
+
+    private bool IsAofData(string file) =>
+        file.StartsWith(AofName, StringComparison.Ordinal) && !file.EndsWith(".manifest", StringComparison.Ordinal);
 
     private long? GetAofTime() => Files.GetWriteTime($"{AofDirectory}/{AofName}.manifest") is null
         ? Files.GetWriteTime(AofName)

@@ -202,8 +202,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
             return false;
         }
 
+        // Flush the AOF first, so that a power failure can't leave a record that is ahead of the data.
         ballots.Shard = shard;
-        if (!await ballots.SaveAsync() || !await SaveAsync(record))
+        if (!await ballots.SaveAsync() || (record != _record && !await persistence.FlushAsync()) || !await SaveAsync(record))
         {
             return false;
         }

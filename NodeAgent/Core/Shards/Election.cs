@@ -170,7 +170,6 @@ internal sealed class Election
         var origin = copies.Find(IsOrigin);
         var others = copies.Where(one => !ReferenceEquals(one, origin))
             .OrderByDescending(one => one.Copy!.Position.Epoch > 0 && HasReachedFloor(one))
-            .ThenBy(one => MayLackInheritedWrites(one, copies))
             .ThenByDescending(one => one.Copy!.Position)
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)
@@ -197,15 +196,10 @@ internal sealed class Election
         && node.Name == _copies.MaxBy(one => one.Copy!.SourceEpoch)!.Copy!.Source
         && (copy.IsUndated || _copies.TrueForAll(one => one.Copy!.Position.Epoch <= copy.Position.Epoch));
 
-    /// <summary>Returns whether a former primary has reported that its files lack some of its writes.</summary>
-    private bool HasOwnFloor(NodeStatus node) => Ballot.Floors.GetValueOrDefault(node.Name) > node.Copy!.Position;
-
-    /// <summary>Returns whether a former primary that lost power may have less than a copy that its record outranks.</summary>
-    /// <remarks>A new primary saves its record at once, but the last writes that it received reach its disk up to a second later.</remarks>
-    private bool MayLackInheritedWrites(NodeStatus node, List<NodeStatus> copies) =>
-        _hasFloors && node.Copy is { Integrity: Integrity.Partial } copy && copy.Source == node.Name && copies.Exists(other =>
-            other.Name != node.Name && other.Copy!.Position.Epoch > 0 && HasReachedFloor(other)
-            && other.Copy.Position.Offset >= copy.Position.Offset);
+    /// <summary>Returns whether a former primary has reported that its files lack some writes, and a replica might have them.</summary>
+    /// <remarks>Redis rejects writes once its AOF has failed, so the files lack fewer writes than a replica below its floor.</remarks>
+    private bool HasOwnFloor(NodeStatus node) => Ballot.Floors.GetValueOrDefault(node.Name) > node.Copy!.Position
+        && (Missing.Count > 0 || _copies.Exists(other => other.Copy!.Position.Epoch > 0 && HasReachedFloor(other)));
 
     /// <summary>Returns whether a copy lacks at most the last writes of a primary that failed.</summary>
     /// <remarks>

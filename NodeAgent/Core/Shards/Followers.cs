@@ -20,6 +20,10 @@ internal sealed class Followers(Shard shard)
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
     private TimeSpan? _commonFloorDue;
 
+    /// <summary>The quorum from before a resize. It must renew the lease too, because the nodes behind a partition still use it.</summary>
+    private Quorum? _confirmedQuorum;
+    private TimeSpan? _resizedAt;
+
     /// <summary>Gets the last replies of the nodes that are responding.</summary>
     public IEnumerable<NodeStatus> Statuses =>
         _followers.Values.Where(one => !IsAbsent(one)).Select(one => one.Status).OfType<NodeStatus>();
@@ -32,8 +36,8 @@ internal sealed class Followers(Shard shard)
 
     /// <summary>Gets the time at which the latest heartbeat that a quorum has accepted was sent, or null if there is none.</summary>
     public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending()
-        .FirstOrDefault(time => time is not null
-            && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
+        .FirstOrDefault(time => time is not null && shard.Rules.Quorum.IsMet(name => HasConfirmed(name, time))
+            && _confirmedQuorum?.IsMet(name => HasConfirmed(name, time)) != false);
 
     /// <summary>Returns the floor that excludes all copies from earlier epochs, once a term has accepted a write.</summary>
     public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
@@ -53,8 +57,10 @@ internal sealed class Followers(Shard shard)
     /// <summary>Sends a heartbeat to each node that needs one, unless the previous one is still on its way.</summary>
     public void Send(Term term)
     {
+        FollowResize();
         var (rules, ballot) = (shard.Rules, shard.Ballots[term.Shard] with { Epoch = term.Start.Epoch, Primary = _node.Name });
-        var regular = rules.UsesLease ? rules.Members.Concat(rules.Voters).ToHashSet() : [.. rules.Members];
+        HashSet<string> regular =
+            _confirmedQuorum is var (members, voters) ? [.. rules.Members, .. rules.Voters, .. members, .. voters] : [.. rules.Members];
         var occasional = rules.Voters.Concat(rules.Observers).ToHashSet();
         foreach (var name in regular.Concat(occasional).Where(name => name != _node.Name))
         {
@@ -77,9 +83,10 @@ internal sealed class Followers(Shard shard)
         }
     }
 
-    /// <summary>Returns a floor for the primary itself if its files lack writes, because it can't record that on its own volume.</summary>
-    public IEnumerable<KeyValuePair<string, Position>> FindOwnFloor() =>
-        shard.Server is { HasDiskError: true } ? [new(_node.Name, shard.Copy.Position)] : [];
+    /// <summary>Returns floors for the primary and for all replicas if the primary's files lack writes.</summary>
+    /// <remarks>The primary can't record that on its own volume, and only a replica can keep those writes through a restart.</remarks>
+    public IEnumerable<KeyValuePair<string, Position>> FindDiskErrorFloors(Term term) =>
+        shard.Server is { HasDiskError: true } ? [new(_node.Name, shard.Copy.Position), new(Ballot.AnyNode, term.LastWrite)] : [];
 
     /// <summary>Returns the floors for the replicas that have been missing writes for a while, including inherited ones.</summary>
     public IEnumerable<KeyValuePair<string, Position>> FindFloors(Term term)
@@ -112,6 +119,20 @@ internal sealed class Followers(Shard shard)
         .. shard.Rules.Members.Where(name => name != _node.Name && Get(name) is var follower
             && (IsAbsent(follower) || (follower.RepliedAt is null && shard.Ballots.Absent.Contains(name)))),
     ];
+
+    /// <summary>Adopts the quorum of a new size once both quorums have accepted a heartbeat that was sent after the resize.</summary>
+    private void FollowResize()
+    {
+        var quorum = shard.Rules.UsesLease ? shard.Rules.Quorum : null;
+        _resizedAt = quorum == (_confirmedQuorum ??= quorum) ? null : _resizedAt ?? _node.Now;
+        if (_resizedAt is not null && ConfirmedAt >= _resizedAt)
+        {
+            (_confirmedQuorum, _resizedAt) = (quorum, null);
+        }
+    }
+
+    private bool HasConfirmed(string name, TimeSpan? since) =>
+        name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= since;
 
     private Follower Get(string name) => _followers.GetValueOrDefault(name) ?? (_followers[name] = new(_node.Now));
 

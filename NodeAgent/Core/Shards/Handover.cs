@@ -80,7 +80,7 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
         var (term, members) = (primary.Term, shard.Rules.Members);
         var floors = members.Where(name => name != _node.Name).Select(name => KeyValuePair.Create(name, term.LastWrite))
             .Append(new(Ballot.AnyNode, Followers.GetCommonFloor(term)))
-            .Concat(primary.Followers.FindOwnFloor());
+            .Concat(primary.Followers.FindDiskErrorFloors(term));
         var notice = _node.CreateRequest(RequestKind.Notice) with { Shard = term.Shard, Ballot = Ballot.Empty.Raise(floors) };
         var observers = shard.Rules.Observers.Except(members).Except(shard.Rules.Voters);
         await Task.WhenAll(shard.AskAllAsync(notice), _node.Peers.AskAsync(observers, notice));

@@ -107,8 +107,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         var claim = shard.Ballots[id] with { Epoch = epoch, Primary = _node.Name };
         replies = await shard.AskAllAsync(
             _node.CreateRequest(RequestKind.Claim) with { Shard = id, Ballot = claim, Replaces = current, IsForced = isForced });
-        if (IsOver || !(isForced || Rules.IsQuorum(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true)))
-            || await PollAsync() is not { IsMaster: true } server)
+        var isAccepted = Rules.Quorum.IsMet(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true));
+        if (IsOver || !(isForced || isAccepted) || await PollAsync() is not { IsMaster: true } server)
         {
             return false;
         }
@@ -162,7 +162,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         }
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
-        var floors = Followers.FindFloors(Term).Concat(Followers.FindOwnFloor()).ToList();
+        var floors = Followers.FindFloors(Term).Concat(Followers.FindDiskErrorFloors(Term)).ToList();
         var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(shard.Ballots[Term.Shard].GetFloor(_node.Name), server))
             || await shard.Copy.SaveAsync(server);
         shard.Ballots[Term.Shard] = shard.Ballots[Term.Shard].Raise(floors);

@@ -65,26 +65,26 @@ internal static class SmallFile
         File.Move(temporary, path, overwrite: true);
         if (isDurable)
         {
-            SyncDirectory(directory);
+            Sync(directory);
         }
     }
 
-    /// <summary>Makes the changes to a directory's entries survive a power failure.</summary>
-    public static void SyncDirectory(string path)
+    /// <summary>Makes the contents of a file, or the entries of a directory, survive a power failure.</summary>
+    public static void Sync(string path)
     {
-        var directory = Libc.Open(path, Libc.CloseOnExec, 0);
-        if (directory < 0)
+        var file = Libc.Open(path, Libc.CloseOnExec, 0);
+        if (file < 0)
         {
             throw CreateError(path);
         }
 
         try
         {
-            Sync(directory, path);
+            Sync(file, path);
         }
         finally
         {
-            _ = Libc.Close(directory);
+            _ = Libc.Close(file);
         }
     }
 

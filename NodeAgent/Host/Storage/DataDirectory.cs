@@ -62,6 +62,18 @@ internal sealed class DataDirectory : IDataDirectory
 
     public string? ReadHint(string path) => SmallFile.TryRead(GetPath(path));
 
+    public Task<bool> FlushAsync(string path) => ChangeAsync(() =>
+    {
+        try
+        {
+            SmallFile.Sync(GetPath(path));
+        }
+        catch (IOException) when (!File.Exists(GetPath(path)))
+        {
+            // The server deletes the older files of its AOF after a rewrite.
+        }
+    });
+
     public Task<bool> DeleteAsync(string path) => ChangeAsync(() =>
     {
         var entry = GetPath(path);
@@ -104,7 +116,7 @@ internal sealed class DataDirectory : IDataDirectory
         SyncParent(from);
     });
 
-    private void SyncParent(string path) => SmallFile.SyncDirectory(path == _root ? _root : Path.GetDirectoryName(path)!);
+    private void SyncParent(string path) => SmallFile.Sync(path == _root ? _root : Path.GetDirectoryName(path)!);
 
     private string GetPath(string path) => Path.Combine(_root, path);
 

@@ -142,6 +142,8 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
         return SaveResult;
     }
 
+    public Task<bool> FlushAsync(string path) => Task.FromResult(true);
+
     public Task<bool> DeleteAsync(string path) => Task.FromResult(Find(path).TrueForAll(Volume.Remove));
 
     public Task<bool> MoveAsync(string path, string target) =>

@@ -118,16 +118,17 @@ internal sealed class Ledger(World world)
         }
     });
 
-    /// <summary>Excuses the writes of a destroyed disk that only crashed replicas have, because their records don't show them.</summary>
+    /// <summary>Excuses the writes of a destroyed disk that only replicas have whose records don't show them.</summary>
     public void OnDiskLost(SimulatedNode lost)
     {
-        var known = world.Nodes.Except([lost]).Where(node => node.LastCrash is null || node.Redis is { Replication.HasSynchronized: true });
+        var known = world.Nodes.Except([lost]).Where(node => node.Redis is { Replication.HasSynchronized: true, IsLoading: false }
+            || (node.LastCrash is null && node.Disk.Find("record-v1") is not null));
         foreach (var (index, shard) in _shards.Where(shard => shard.Value.Primary?.Node == lost))
         {
             // Any replica can be promoted, but a node without data can't.
             var replicas = world.Nodes.Where(node => node != lost && GetCopy(node)?.Shard == index);
             var atRisk = replicas.SelectMany(node => FindMissing(shard, [node])).Intersect(FindMissing(shard, known)).ToList();
-            atRisk.ForEach(write => write.Excuse = "only crashed replicas had it");
+            atRisk.ForEach(write => write.Excuse = "only crashed or new replicas had it");
         }
 
         OnCopyLost();
@@ -238,7 +239,8 @@ internal sealed class Ledger(World world)
 
     /// <summary>Returns whether a replica had a write, knew its position, and could be asked before another node was promoted.</summary>
     private bool IsAvailable(SimulatedNode holder, SimulatedNode promoted, Write write) =>
-        holder is { Faults: 0, Host.IsStopping: false, Redis: { Replication.HasSynchronized: true, IsLoading: false } server }
+        holder is { Faults: 0, LastCrash: null, Host.IsStopping: false }
+        && holder.Redis is { Replication.HasSynchronized: true, IsLoading: false } server
         && Now - Math.Max(holder.LastFault, promoted.LastNetworkFault) > Window && world.IsMember(holder)
         && !(write.Time - server.Cluster?.AssignedAt < world.Options.DetectionTime / 2) && !write.IsLate && write.IsIn(server.Data);
 }

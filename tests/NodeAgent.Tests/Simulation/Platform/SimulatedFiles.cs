@@ -23,6 +23,12 @@ internal sealed class SimulatedFiles(SimulatedNode node, SimulatedHost host) : I
         return node.Disk.Save(path, text) is not null;
     });
 
+    public Task<bool> FlushAsync(string path) => ChangeAsync(() =>
+    {
+        node.Disk.Find(path)?.Flush();
+        return true;
+    });
+
     public Task<bool> DeleteAsync(string path) => ChangeAsync(() =>
     {
         node.World.Scheduler.Log(node.Name, $"deletes {path}");

@@ -129,6 +129,44 @@ public sealed class DiskScripts
     });
 
     [Fact]
+    public void A_primary_that_lost_power_does_not_overwrite_a_stopped_replica_that_has_its_last_writes() => Run([Replication], world =>
+    {
+        world.Ledger.IsWriting = false;
+        world.Wait(20);
+        world.GetPrimary().LosePower();
+        world.StopTogether(world.GetReplicas());
+    }, seeds: 4);
+
+    [Fact]
+    public void A_replica_that_loses_power_just_after_catching_up_does_not_outrank_its_primary() => Run([Replication], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Faults.Isolate(replica, Faults.UntilHealed);
+        world.Wait(5000);
+        world.Quiesce();
+        var record = replica.Disk.Find("record-v1");
+        world.Faults.Heal();
+        world.Await(() => replica.Disk.Find("record-v1") == record ? "the replica hasn't caught up" : null, FailoverTime, interval: 1);
+        world.Nodes.ForEach(node => node.LosePower());
+        primary.Start();
+        replica.Start();
+        world.AwaitWritable();
+    }, seeds: 4);
+
+    [Fact]
+    public void A_primary_whose_disk_filled_up_outranks_a_replica_that_missed_writes() => RunLossy([SentinelPair], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        replica.StopAndWait();
+        world.Wait(700);
+        world.Faults.FillDisk(primary, Faults.UntilHealed);
+        world.Wait(3000);
+        primary.StopAndWait();
+        world.Recover();
+        Assert.Equal(primary, world.GetPrimary());
+    });
+
+    [Fact]
     public void A_former_primary_that_lost_power_waits_for_a_successor_that_has_accepted_no_writes() => RunLossy([SentinelPair], world =>
     {
         var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);

@@ -148,6 +148,18 @@ public sealed class FailureScripts
     }, seeds: 8);
 
     [Fact]
+    public void New_sentinels_do_not_renew_the_lease_of_a_partitioned_primary() => RunLossy([SentinelPair], world =>
+    {
+        var primary = world.GetPrimary();
+        var majority = world.Nodes.Except([primary, world.GetSentinels()[0]]).ToList();
+        world.Faults.Partition([primary, world.GetSentinels()[0]], majority, Faults.UntilHealed);
+        world.Wait(LongWait);
+        world.Resize(world.Shape with { Sentinels = 5 });
+        world.Faults.Partition(world.GetSentinels()[3..], majority, Faults.UntilHealed);
+        world.Wait(LongWait);
+    });
+
+    [Fact]
     public void A_partitioned_primary_stops_accepting_writes() => RunLossy(WithFailover, world =>
     {
         var primary = world.GetPrimary();

@@ -306,6 +306,9 @@ internal sealed class RedisServer : Server
                 return Cluster.Follows(master) || !script.Contains("ARGV[1]") ? Cluster.Execute(["CLUSTER", "FAILOVER", mode]) : Ok;
             case ["CLUSTER", ..] when Cluster is not null:
                 return Cluster.Execute(command);
+            case ["SENTINEL", ..]:
+                // A server can take the address of a sentinel, and this model has no separate port for sentinels.
+                return RespValue.Error("ERR unknown command 'SENTINEL'");
             default:
                 return Reject(command);
         }
