@@ -106,8 +106,8 @@ internal interface IDataDirectory
     /// <summary>Replaces a file atomically and durably. Calls take effect in order. Returns false if the file is unchanged.</summary>
     Task<bool> SaveAsync(string path, string text);
 
-    /// <summary>Makes the contents of a file that the server writes durable, if it exists. Returns false on failure.</summary>
-    Task<bool> FlushAsync(string path);
+    /// <summary>Flushes the files in a directory whose names have a prefix to the disk. Returns false on failure.</summary>
+    Task<bool> FlushAsync(string directory, string prefix);
 
     /// <summary>Deletes a file or a directory tree durably, if it exists. Returns false on failure.</summary>
     Task<bool> DeleteAsync(string path);

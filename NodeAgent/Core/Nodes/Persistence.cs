@@ -118,9 +118,11 @@ internal sealed class Persistence(Node node)
         return Current == Configured;
     }
 
-    /// <summary>Flushes the AOF to the disk, which the server does only once a second. Returns false on failure.</summary>
-    public async Task<bool> FlushAsync() => Current != StorageFormat.Aof || !(await Task.WhenAll(
-        Files.List(AofDirectory).Where(IsAofData).Select(file => Files.FlushAsync($"{AofDirectory}/{file}")))).Contains(false);
+    /// <summary>Flushes the AOF to the disk, if the server does that only once a second. Returns false on failure.</summary>
+    /// <remarks>With <c>appendfsync no</c>, the user has chosen not to wait for the disk, and a flush could take long.</remarks>
+    public async Task<bool> FlushAsync() =>
+        Current != StorageFormat.Aof || node.ServerSettings.Get("appendfsync")?.ToLowerInvariant() is "always" or "no"
+        || await Files.FlushAsync(AofDirectory, AofName);
 
     public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 
@@ -141,9 +143,6 @@ internal sealed class Persistence(Node node)
         (GetAofTime() is null && Files.GetWriteTime(Snapshot) is null || await Files.DeleteAsync(directory))
         && await Files.MoveAsync(AofDirectory, $"{directory}/{AofDirectory}")
         && await Files.MoveAsync(AofName, $"{directory}/{AofName}");
-
-    private bool IsAofData(string file) =>
-        file.StartsWith(AofName, StringComparison.Ordinal) && !file.EndsWith(".manifest", StringComparison.Ordinal);
 
     private long? GetAofTime() => Files.GetWriteTime($"{AofDirectory}/{AofName}.manifest") is null
         ? Files.GetWriteTime(AofName)

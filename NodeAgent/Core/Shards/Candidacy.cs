@@ -24,6 +24,11 @@ internal sealed class Candidacy(Shard shard)
 
     private ShardRules Rules => shard.Rules;
 
+    /// <summary>Gets the shard's data nodes. The view of an outdated cluster node can lack replicas that the floors name.</summary>
+    private IReadOnlyList<string> Members => shard.Copy.Position < _newest.GetFloor(_node.Name)
+        ? [.. Rules.Members.Union(_node.Servers.Where(_newest.Floors.ContainsKey))]
+        : Rules.Members;
+
     /// <summary>Asks the nodes for their state, and decides what to do.</summary>
     /// <param name="waited">The time for which this node has known no primary.</param>
     public async Task<Decision> SurveyAsync(TimeSpan waited)
@@ -109,7 +114,7 @@ internal sealed class Candidacy(Shard shard)
     {
         var id = Rules.GetShard(shard.Copy, shard.Ballots);
         (_id, _newest) = (id, id == _id ? _newest : Ballot.Empty);
-        return shard.AskAllAsync(_node.CreateRequest() with { Shard = id }, _newest.Primary);
+        return shard.AskAllAsync(_node.CreateRequest() with { Shard = id }, [_newest.Primary, .. Members]);
     }
 
     /// <summary>Returns whether a node that didn't reply may be the primary. It may have another version or node secret.</summary>
@@ -118,7 +123,7 @@ internal sealed class Candidacy(Shard shard)
 
     private Election Evaluate(List<NodeStatus> replies, TimeSpan waited)
     {
-        var election = new Election(_node.Name, replies, Rules.Members, Rules.Voters)
+        var election = new Election(_node.Name, replies, Members, Rules.Voters)
         {
             FailsOver = Rules.FailsOver,
             AcceptsLoss = _acceptsLoss,
@@ -148,7 +153,7 @@ internal sealed class Candidacy(Shard shard)
         var claim = (_newest with { Epoch = epoch, Primary = _node.Name })
             .Raise(shard.Copy is { IsSaved: false } copy && copy.Shard == _id ? [new(_node.Name, copy.Position)] : []);
         var request = _node.CreateRequest(RequestKind.Claim) with { Shard = _id, Ballot = claim, Replaces = _newest.Epoch };
-        return await shard.AskAllAsync(request with { IsForced = isForced }, _newest.Primary);
+        return await shard.AskAllAsync(request with { IsForced = isForced }, [_newest.Primary, .. Members]);
     }
 
     private async Task<Promotion?> PromoteAsync(long epoch, Ballot before, List<NodeStatus> replies, bool isForced)

@@ -179,6 +179,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
         IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
         IsSaved = IsSaved,
+        IsExact = IsLive || Integrity == Integrity.Whole,
         LeftEarly = ballots.LeftEarly && !IsLive,
         ServerCount = ballots.ServerCount,
     };
@@ -202,9 +203,11 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
             return false;
         }
 
-        // Flush the AOF first, so that a power failure can't leave a record that is ahead of the data.
+        // Flush the AOF first, so that a power failure can't leave a record that is ahead of the data. A primary does that only for the
+        // writes that it has inherited, because a later flush would delay its heartbeats.
+        var needsFlush = record != _record && (Source != node.Name || record.Epoch != _record?.Epoch);
         ballots.Shard = shard;
-        if (!await ballots.SaveAsync() || (record != _record && !await persistence.FlushAsync()) || !await SaveAsync(record))
+        if (!await ballots.SaveAsync() || (needsFlush && !await persistence.FlushAsync()) || !await SaveAsync(record))
         {
             return false;
         }

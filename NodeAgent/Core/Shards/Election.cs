@@ -170,6 +170,7 @@ internal sealed class Election
         var origin = copies.Find(IsOrigin);
         var others = copies.Where(one => !ReferenceEquals(one, origin))
             .OrderByDescending(one => one.Copy!.Position.Epoch > 0 && HasReachedFloor(one))
+            .ThenBy(one => IsBehindItsPrimary(one, copies))
             .ThenByDescending(one => one.Copy!.Position)
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)
@@ -200,6 +201,12 @@ internal sealed class Election
     /// <remarks>Redis rejects writes once its AOF has failed, so the files lack fewer writes than a replica below its floor.</remarks>
     private bool HasOwnFloor(NodeStatus node) => Ballot.Floors.GetValueOrDefault(node.Name) > node.Copy!.Position
         && (Missing.Count > 0 || _copies.Exists(other => other.Copy!.Position.Epoch > 0 && HasReachedFloor(other)));
+
+    /// <summary>Returns whether a replica has crashed, and the primary of its epoch is a candidate too.</summary>
+    /// <remarks>Neither record has a current offset. The primary lacks at most its last second, and the replica can lack more.</remarks>
+    private bool IsBehindItsPrimary(NodeStatus node, List<NodeStatus> copies) =>
+        node.Copy is { IsExact: false } copy && copy.Source != node.Name && copies.Exists(
+            other => other.Name == copy.Source && other.Copy!.Position.Epoch == copy.Position.Epoch && HasReachedFloor(other));
 
     /// <summary>Returns whether a copy lacks at most the last writes of a primary that failed.</summary>
     /// <remarks>

@@ -19,10 +19,7 @@ internal sealed class Followers(Shard shard)
     private readonly Node _node = shard.Node;
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
     private TimeSpan? _commonFloorDue;
-
-    /// <summary>The quorum from before a resize. It must renew the lease too, because the nodes behind a partition still use it.</summary>
-    private Quorum? _confirmedQuorum;
-    private TimeSpan? _resizedAt;
+    private TimeSpan? _votersAddedAt;
 
     /// <summary>Gets the last replies of the nodes that are responding.</summary>
     public IEnumerable<NodeStatus> Statuses =>
@@ -36,8 +33,8 @@ internal sealed class Followers(Shard shard)
 
     /// <summary>Gets the time at which the latest heartbeat that a quorum has accepted was sent, or null if there is none.</summary>
     public TimeSpan? ConfirmedAt => _followers.Values.Select(one => one.ConfirmedAt).Append(_node.Now).OrderDescending()
-        .FirstOrDefault(time => time is not null && shard.Rules.Quorum.IsMet(name => HasConfirmed(name, time))
-            && _confirmedQuorum?.IsMet(name => HasConfirmed(name, time)) != false);
+        .FirstOrDefault(time => time is not null
+            && shard.Rules.IsQuorum(name => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= time));
 
     /// <summary>Returns the floor that excludes all copies from earlier epochs, once a term has accepted a write.</summary>
     public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
@@ -57,11 +54,9 @@ internal sealed class Followers(Shard shard)
     /// <summary>Sends a heartbeat to each node that needs one, unless the previous one is still on its way.</summary>
     public void Send(Term term)
     {
-        FollowResize();
         var (rules, ballot) = (shard.Rules, shard.Ballots[term.Shard] with { Epoch = term.Start.Epoch, Primary = _node.Name });
-        HashSet<string> regular =
-            _confirmedQuorum is var (members, voters) ? [.. rules.Members, .. rules.Voters, .. members, .. voters] : [.. rules.Members];
-        var occasional = rules.Voters.Concat(rules.Observers).ToHashSet();
+        var regular = rules.UsesLease ? rules.Members.Concat(AdmitVoters()).ToHashSet() : [.. rules.Members];
+        var occasional = rules.UsesLease ? [] : rules.Voters.Concat(rules.Observers).ToHashSet();
         foreach (var name in regular.Concat(occasional).Where(name => name != _node.Name))
         {
             Add(name);
@@ -120,19 +115,16 @@ internal sealed class Followers(Shard shard)
             && (IsAbsent(follower) || (follower.RepliedAt is null && shard.Ballots.Absent.Contains(name)))),
     ];
 
-    /// <summary>Adopts the quorum of a new size once both quorums have accepted a heartbeat that was sent after the resize.</summary>
-    private void FollowResize()
+    /// <summary>Returns the voters that get heartbeats. New ones are included once a quorum of the others has replied.</summary>
+    /// <remarks>Otherwise, the voters that a resize adds could renew the lease of a partitioned primary that has been replaced.</remarks>
+    private IReadOnlyList<string> AdmitVoters()
     {
-        var quorum = shard.Rules.UsesLease ? shard.Rules.Quorum : null;
-        _resizedAt = quorum == (_confirmedQuorum ??= quorum) ? null : _resizedAt ?? _node.Now;
-        if (_resizedAt is not null && ConfirmedAt >= _resizedAt)
-        {
-            (_confirmedQuorum, _resizedAt) = (quorum, null);
-        }
+        var (voters, known) = (shard.Rules.Voters, shard.Rules.Voters.Where(_followers.ContainsKey).ToList());
+        _votersAddedAt = known.Count == 0 || known.Count == voters.Count ? null : _votersAddedAt ?? _node.Now;
+        bool HasConfirmed(string name) => name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= _votersAddedAt;
+        var isConfirmed = shard.Rules.Members.All(HasConfirmed) || known.Count(HasConfirmed) * 2 > known.Count;
+        return _votersAddedAt is null || isConfirmed ? voters : known;
     }
-
-    private bool HasConfirmed(string name, TimeSpan? since) =>
-        name == _node.Name || _followers.GetValueOrDefault(name)?.ConfirmedAt >= since;
 
     private Follower Get(string name) => _followers.GetValueOrDefault(name) ?? (_followers[name] = new(_node.Now));
 

@@ -107,8 +107,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         var claim = shard.Ballots[id] with { Epoch = epoch, Primary = _node.Name };
         replies = await shard.AskAllAsync(
             _node.CreateRequest(RequestKind.Claim) with { Shard = id, Ballot = claim, Replaces = current, IsForced = isForced });
-        var isAccepted = Rules.Quorum.IsMet(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true));
-        if (IsOver || !(isForced || isAccepted) || await PollAsync() is not { IsMaster: true } server)
+        if (IsOver || !(isForced || Rules.IsQuorum(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true)))
+            || await PollAsync() is not { IsMaster: true } server)
         {
             return false;
         }

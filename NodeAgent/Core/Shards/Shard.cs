@@ -99,14 +99,14 @@ internal sealed class Shard
     /// <summary>Returns the password with which replicas connect to a term's primary.</summary>
     public string GetReplicaPassword(Term term) => Node.Host.DeriveSecret($"{Credentials.ReplicaUser} {term.Key}");
 
-    /// <summary>Sends a request to the shard's data nodes, its voters and its last primary. The replies include this node's own.</summary>
-    public async Task<List<NodeStatus>> AskAllAsync(Request request, string? lastPrimary = null)
+    /// <summary>Sends a request to the shard's data nodes, its voters and any other nodes. The replies include this node's own.</summary>
+    public async Task<List<NodeStatus>> AskAllAsync(Request request, params IEnumerable<string?> others)
     {
         var own = Voter.HandleAsync(request, canYield: true);
 
         // A node that a shrink is removing may have become the primary while this one was down.
         var removed = Node.GetServers(Ballots.ServerCount).Skip(Node.Servers.Count);
-        string?[] named = [lastPrimary, Ballots[request.Shard!].Primary, Copy.Source, .. removed];
+        string?[] named = [.. others, Ballots[request.Shard!].Primary, Copy.Source, .. removed];
         var replies = await Node.Peers.AskAsync(
             Rules.Members.Concat(Rules.Voters).Concat(named.OfType<string>()), request, request.Ballot is null ? null : SaveTimeout);
         replies.Add(_describeNode() with { Copy = Describe(), Vote = Rules.Adjust(await own, Node.Name) });

@@ -19,8 +19,6 @@ internal abstract class ShardRules(Node node)
     /// <summary>Gets the nodes of which a majority must record a promotion.</summary>
     public abstract IReadOnlyList<string> Voters { get; }
 
-    public Quorum Quorum => new(Members, Voters);
-
     /// <summary>Gets the nodes that don't vote now, but keep the shard's ballot in case they do later.</summary>
     public virtual IReadOnlyList<string> Observers => [];
 
@@ -61,6 +59,9 @@ internal abstract class ShardRules(Node node)
 
     /// <summary>Gets the host that a replica announces to its master.</summary>
     protected virtual string AnnouncedHost => node.Host.Address.Name;
+
+    /// <summary>Returns whether some nodes are enough to record a promotion. Any two such sets have a node in common.</summary>
+    public bool IsQuorum(Func<string, bool> isIncluded) => Members.All(isIncluded) || Voters.Count(isIncluded) * 2 > Voters.Count;
 
     /// <summary>Reads any further state of the server, and returns false if that fails.</summary>
     public virtual Task<bool> RefreshAsync() => Task.FromResult(true);

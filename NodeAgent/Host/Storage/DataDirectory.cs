@@ -62,15 +62,19 @@ internal sealed class DataDirectory : IDataDirectory
 
     public string? ReadHint(string path) => SmallFile.TryRead(GetPath(path));
 
-    public Task<bool> FlushAsync(string path) => ChangeAsync(() =>
+    public Task<bool> FlushAsync(string directory, string prefix) => ChangeAsync(() =>
     {
-        try
+        foreach (var name in List(directory).Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            SmallFile.Sync(GetPath(path));
-        }
-        catch (IOException) when (!File.Exists(GetPath(path)))
-        {
-            // The server deletes the older files of its AOF after a rewrite.
+            var path = Path.Combine(GetPath(directory), name);
+            try
+            {
+                SmallFile.Sync(path);
+            }
+            catch (IOException) when (!File.Exists(path))
+            {
+                // The server deletes the older files of its AOF after a rewrite.
+            }
         }
     });
 

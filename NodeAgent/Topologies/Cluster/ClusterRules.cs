@@ -186,7 +186,9 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
         // Redis allows one election in four node timeouts, and two shards can split its votes. The agents' votes count instead if they
         // prove what the masters would check: that this replica claims no slot that has moved.
-        var votes = replies.Where(reply => _voters.Contains(reply.Name)).Select(reply => reply.Vote).OfType<Vote>().ToList();
+        // A master that has lost its volume doesn't count, because a partitioned primary can still regard its old ID as reachable.
+        var votes = replies.Where(reply => View.Any(one => one.Slots.Count > 0 && one.Id == reply.Copy?.ServerId))
+            .Select(reply => reply.Vote).OfType<Vote>().ToList();
         var isConfirmed = votes.Count(vote => vote.IsAccepted && vote.Master == DescribeMaster(owner)) * 2 > _voters.Count;
         if (Myself.MasterId == owner && (isConfirmed || (isForced && votes.Count * 2 <= _voters.Count)))
         {
@@ -243,6 +245,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         new(name == _node.Name || copy.State is CopyState.Standby or CopyState.Loading ? copy.State : CopyState.Unfit, null, default, null)
         {
             Priority = copy.Priority,
+            ServerId = copy.ServerId,
             Term = _members.Contains(name) && copy.Term is { } term && CanFollow(term) ? term : null,
         };
 

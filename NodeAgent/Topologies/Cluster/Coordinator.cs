@@ -3,6 +3,7 @@ using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Settings;
 using NodeAgent.Topologies.Cluster.Layout;
 using NodeAgent.Topologies.Cluster.Observation;
+using NodeAgent.Topologies.Cluster.Repair;
 using NodeAgent.Topologies.Cluster.Resizing;
 using RedisLib;
 using RedisLib.Slots;
@@ -52,8 +53,13 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
             return $"failed to save the assignment of the hash slots. Check that the volume of {node.Name} has free space.";
         }
 
-        var assignment = Log(await _formation.AssignAsync(survey));
         var isFormed = layout.Exists(one => one.Slots > 0);
+        if (isFormed && !survey.IsCovered && node.Host.Files.Read(ClusterReadiness.WholeFile) is null)
+        {
+            await _formation.ReplanAsync(survey, shards);
+        }
+
+        var assignment = Log(await _formation.AssignAsync(survey));
         var haveMet = (isFormed || assignment is not null) && await _formation.IntroduceAsync(survey);
         var progress = assignment ?? (CanReshard ? await Moves.RecoverAsync(survey) : null) ?? FindObstacle(survey, shape);
         if (LayoutReader.FindIdsToForget(survey) is [_, ..] oldIds)

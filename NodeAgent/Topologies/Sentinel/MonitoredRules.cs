@@ -37,7 +37,7 @@ internal sealed class MonitoredRules(Node node) : ShardRules(node)
     {
         // After a shrink, the remaining data nodes aren't a quorum, because a removed one may have been promoted without them.
         var hasShrunk = !isForced && replies.Any(reply => reply.Copy?.ServerCount > Members.Count);
-        var isQuorum = Quorum.IsMet(name => replies.Any(reply => reply.Name == name) && !(hasShrunk && Members.Contains(name)));
+        var isQuorum = IsQuorum(name => replies.Any(reply => reply.Name == name) && !(hasShrunk && Members.Contains(name)));
         return isQuorum ? null : "waiting for a majority of the sentinels to respond";
     }
 

@@ -47,6 +47,20 @@ public sealed class CoordinatorTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_assignment_whose_plan_was_lost_is_finished_unless_the_cluster_has_been_whole(bool hasBeenWhole)
+    {
+        var cluster = new ScriptedCluster()
+            .Agree(Line("a", 1, "master"), Line("b", 2, "master", "5461-10921"), Line("c", 3, "master", "10922-16383"));
+        _ = hasBeenWhole && cluster.Volume.TryAdd("whole", "");
+
+        await StepAsync(cluster);
+
+        Assert.Equal(hasBeenWhole ? [] : ["n-1 CLUSTER ADDSLOTSRANGE 0 5460"], cluster.Changes);
+    }
+
+    [Theory]
     [InlineData(true, "", 4)]
     [InlineData(false, "", 0)]
     [InlineData(true, "16383", 0)]

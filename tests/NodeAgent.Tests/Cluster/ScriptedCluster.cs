@@ -142,7 +142,7 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
         return SaveResult;
     }
 
-    public Task<bool> FlushAsync(string path) => Task.FromResult(true);
+    public Task<bool> FlushAsync(string directory, string prefix) => Task.FromResult(true);
 
     public Task<bool> DeleteAsync(string path) => Task.FromResult(Find(path).TrueForAll(Volume.Remove));
 

@@ -19,10 +19,20 @@ internal sealed class Formation(Node node)
     private TimeSpan _nextIntroduction;
 
     /// <summary>Saves the slots of each master, so that the assignment can resume after a crash.</summary>
-    public Task<bool> PlanAsync(IReadOnlyList<LayoutNode> masters) => node.Host.Files.SaveAsync(
-        AssignmentFile,
-        string.Concat(masters.Select((master, index) => (master.Name, Slots: ClusterPlan.GetSlotRange(index, masters.Count)))
-            .Select(share => $"{share.Name} {share.Slots.First} {share.Slots.Last}\n")));
+    public Task<bool> PlanAsync(IReadOnlyList<LayoutNode> masters) =>
+        SaveAsync(masters.Select(master => master.Name).Zip(GetShares(masters.Count)));
+
+    /// <summary>Plans the rest of an assignment again, after the node that saved the plan has lost its volume.</summary>
+    /// <remarks>The plan includes only whole shares for which no node knows an owner.</remarks>
+    public async Task ReplanAsync(ClusterSurvey survey, int shards)
+    {
+        var unowned = GetShares(shards).Where(share => new[] { share }.Except(survey.Entries).SequenceEqual([share]));
+        var plan = survey.Members.Where(server => server.Myself.IsEmptyMaster).Select(server => server.Name).Zip(unowned).ToList();
+        if (plan.Count > 0 && survey.Missing.Count == 0 && node.Host.Files.Read(AssignmentFile) is null)
+        {
+            await SaveAsync(plan);
+        }
+    }
 
     /// <summary>Assigns the planned slots that have no owner yet. Returns null if there were none.</summary>
     /// <remarks>The nodes meet afterward, because they learn each other's slots in the handshake, and otherwise only by gossip.</remarks>
@@ -68,6 +78,12 @@ internal sealed class Formation(Node node)
 
         return strangers.Count == 0;
     }
+
+    private static IEnumerable<SlotRange> GetShares(int count) =>
+        Enumerable.Range(0, count).Select(index => ClusterPlan.GetSlotRange(index, count));
+
+    private Task<bool> SaveAsync(IEnumerable<(string? Name, SlotRange Slots)> plan) => node.Host.Files.SaveAsync(
+        AssignmentFile, string.Concat(plan.Select(share => $"{share.Name} {share.Slots.First} {share.Slots.Last}\n")));
 
     private static (string Name, SlotRange[] Slots) Parse(string line) =>
         line.Split(' ') is [var name, var first, var last] && ParseSlot(first) is >= 0 and var start && ParseSlot(last) >= start

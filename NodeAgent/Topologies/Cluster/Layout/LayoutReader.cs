@@ -32,7 +32,9 @@ internal static class LayoutReader
             .SelectMany(slot => new[] { slot.SourceId, slot.TargetId }).ToHashSet<string?>();
         bool IsNeeded(LayoutNode node) =>
             moving.Contains(node.Id) || (moving.Contains(node.MasterId) && !old.Exists(master => master.Id == node.MasterId));
-        return [.. old.Where(node => !IsNeeded(node)).Select(node => node.Id)];
+
+        // A master that doesn't respond may have open slots too.
+        return hasReplicas && !survey.IsCovered ? [] : [.. old.Where(node => !IsNeeded(node)).Select(node => node.Id)];
     }
 
     private static bool IsReplaced(ClusterSurvey survey, LayoutNode absent) => absent.Slots == 0 && survey.Find(absent.Name) is not null;

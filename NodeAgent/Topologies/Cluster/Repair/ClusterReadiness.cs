@@ -10,7 +10,7 @@ namespace NodeAgent.Topologies.Cluster.Repair;
 internal sealed class ClusterReadiness(Node node)
 {
     /// <summary>The file that exists once the node has known all slots' owners. Losing a shard then doesn't make it unready.</summary>
-    private const string WholeFile = "whole";
+    public const string WholeFile = "whole";
 
     private const string Unformed = "the cluster hasn't formed, or a majority of its masters is unreachable";
 

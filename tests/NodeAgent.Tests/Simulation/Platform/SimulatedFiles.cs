@@ -23,9 +23,13 @@ internal sealed class SimulatedFiles(SimulatedNode node, SimulatedHost host) : I
         return node.Disk.Save(path, text) is not null;
     });
 
-    public Task<bool> FlushAsync(string path) => ChangeAsync(() =>
+    public Task<bool> FlushAsync(string directory, string prefix) => ChangeAsync(() =>
     {
-        node.Disk.Find(path)?.Flush();
+        foreach (var name in List(directory).Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
+        {
+            node.Disk.Find($"{directory}/{name}")!.Flush();
+        }
+
         return true;
     });
 
