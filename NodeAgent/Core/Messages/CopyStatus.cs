@@ -57,6 +57,9 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// </summary>
     public bool IsCaughtUp { get; init; }
 
+    /// <summary>Gets a value indicating whether the node received its primary's heartbeats until that primary exited.</summary>
+    public bool SawExit { get; init; }
+
     /// <summary>Gets a value indicating whether the server is connected to its primary.</summary>
     public bool IsLinked { get; init; }
 

@@ -15,6 +15,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     /// <summary>The oldest write that a heartbeat has reported and that the server doesn't have yet, and the time of that report.</summary>
     private (Position Write, TimeSpan Since)? _awaited;
     private bool _wasLagging;
+    private TimeSpan _heardAt;
+    private bool _sawExit;
 
     /// <summary>The server's replication ID when it was attached to <see cref="Followed"/>, or null once it has synchronized.</summary>
     private string? _historyBeforeSync;
@@ -80,7 +82,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     /// <summary>Records that the server has dropped any earlier link, and has the credentials of only this term.</summary>
     public void Attach(Term term, ServerState server) =>
-        (Followed, _historyBeforeSync, _awaited, _wasLagging) = (term, server.History, null, false);
+        (Followed, _historyBeforeSync, _awaited, _wasLagging, _heardAt, _sawExit) = (term, server.History, null, false, node.Now, false);
 
     public void Detach() => (Followed, _awaited) = (null, null);
 
@@ -92,11 +94,14 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
             return false;
         }
 
-        Followed = term;
+        (Followed, _heardAt, _sawExit) = (term, node.Now, false);
         _awaited ??= IsSynchronized && term.LastWrite > Position ? (term.LastWrite, node.Now) : null;
         _wasLagging &= IsBehind;
         return IsBehind;
     }
+
+    /// <summary>Records that a node or its server has exited. After a partition, this event can arrive long after the exit.</summary>
+    public void OnExit(string name, TimeSpan maxSilence) => _sawExit |= Followed?.Primary == name && node.Now - _heardAt < maxSilence;
 
     /// <summary>Advances a replica's position.</summary>
     public void Observe(ServerState server)
@@ -178,6 +183,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         SourceEpoch = IsLive || Position.Epoch == 0 ? Position.Epoch : _record!.Epoch,
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
         IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
+        SawExit = _sawExit,
         IsSaved = IsSaved,
         IsExact = IsLive || Integrity == Integrity.Whole,
         LeftEarly = ballots.LeftEarly && !IsLive,

@@ -43,16 +43,20 @@ internal sealed class Election
     /// <param name="voters">The nodes of which a majority is a quorum.</param>
     public Election(string self, IReadOnlyList<NodeStatus> replies, IReadOnlyList<string> members, IReadOnlyList<string> voters)
     {
-        (_self, _members, _voterCount) = (self, members, voters.Count);
+        (_self, _voterCount) = (self, voters.Count);
         _votes = [.. replies.Where(reply => voters.Contains(reply.Name)).Select(reply => reply.Vote).OfType<Vote>()];
         var voted = replies.Aggregate(Ballot.Empty, (merged, reply) => merged.Merge(reply.Vote?.Ballot ?? Ballot.Empty));
         _hasFloors = voted.Epoch > 0;
         Ballot = replies.Select(reply => reply.Copy).OfType<CopyStatus>()
             .Aggregate(voted, (merged, copy) => merged.Merge(Ballot.Empty with { Epoch = copy.SourceEpoch, Primary = copy.Source }));
+
+        // A node that a resize is removing counts as a member if all members are known to lack writes that it has.
+        var areAllOutdated = members.All(name => replies.Any(reply => reply.Name == name && reply.Copy is not null && !IsCurrent(reply)));
+        _members = areAllOutdated ? [.. members.Union(replies.Where(IsCurrent).Select(reply => reply.Name))] : members;
         _copies =
         [
             .. replies.Where(reply => reply.Copy is { State: not CopyState.Unresponsive }
-                && (members.Contains(reply.Name) || reply.Name == Ballot.Primary || reply.Name == self)),
+                && (_members.Contains(reply.Name) || reply.Name == Ballot.Primary || reply.Name == self)),
         ];
     }
 
@@ -169,9 +173,10 @@ internal sealed class Election
     {
         var origin = copies.Find(IsOrigin);
         var others = copies.Where(one => !ReferenceEquals(one, origin))
-            .OrderByDescending(one => one.Copy!.Position.Epoch > 0 && HasReachedFloor(one))
+            .OrderByDescending(IsCurrent)
             .ThenBy(one => IsBehindItsPrimary(one, copies))
             .ThenByDescending(one => one.Copy!.Position)
+            .ThenByDescending(one => one.Copy!.IsExact)
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)
             .ThenBy(one => one.Copy!.Priority)
@@ -183,7 +188,8 @@ internal sealed class Election
 
         // A slow disk delays AOF writes, so a running replica can have writes that a crashed primary's files lack.
         var hasFresherReplica = origin?.Copy!.Integrity == Integrity.Probable
-            && others is [{ Copy.IsCaughtUp: true } first, ..] && HasReachedFloor(first) && first.Copy.Position >= origin.Copy.Position;
+            && others is [{ Copy: { IsCaughtUp: true, SawExit: true } } first, ..] && HasReachedFloor(first)
+            && first.Copy.Position >= origin.Copy.Position;
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
 
@@ -200,7 +206,7 @@ internal sealed class Election
     /// <summary>Returns whether a former primary has reported that its files lack some writes, and a replica might have them.</summary>
     /// <remarks>Redis rejects writes once its AOF has failed, so the files lack fewer writes than a replica below its floor.</remarks>
     private bool HasOwnFloor(NodeStatus node) => Ballot.Floors.GetValueOrDefault(node.Name) > node.Copy!.Position
-        && (Missing.Count > 0 || _copies.Exists(other => other.Copy!.Position.Epoch > 0 && HasReachedFloor(other)));
+        && (Missing.Count > 0 || Ballot.Primary != node.Name || _copies.Exists(IsCurrent));
 
     /// <summary>Returns whether a replica has crashed, and the primary of its epoch is a candidate too.</summary>
     /// <remarks>Neither record has a current offset. The primary lacks at most its last second, and the replica can lack more.</remarks>
@@ -213,8 +219,9 @@ internal sealed class Election
     /// A replica that stopped early relies on the primary to record what it missed. That's certain only if the voters kept running.
     /// </remarks>
     private bool IsEligible(NodeStatus node) =>
-        _hasFloors && node.Copy!.Position.Epoch > 0 && HasReachedFloor(node)
-        && (!node.Copy.LeftEarly || IsMajority(vote => vote.IsWitness));
+        _hasFloors && IsCurrent(node) && (!node.Copy!.LeftEarly || IsMajority(vote => vote.IsWitness));
+
+    private bool IsCurrent(NodeStatus node) => node.Copy?.Position.Epoch > 0 && HasReachedFloor(node);
 
     private bool HasReachedFloor(NodeStatus node) => node.Copy!.Position >= Ballot.GetFloor(node.Name);
 

@@ -113,6 +113,11 @@ internal class ShardRole : Role
             await (isOwnShard ? Shard.PollAsync() : (Task)Shard.Rules.RefreshAsync());
         }
 
+        if (request is { Kind: RequestKind.Notice, Term: null })
+        {
+            Shard.Copy.OnExit(request.Sender, 2 * Shard.Voter.HeartbeatInterval);
+        }
+
         if (request is { Kind: RequestKind.Notice, Term.AwaitsSentinel: true } && Shard.State == CopyState.Standby)
         {
             Shard.SentinelDeadline = _node.Now + Handover.SentinelDelay;
@@ -138,6 +143,7 @@ internal class ShardRole : Role
     public override void OnDisconnected(string node)
     {
         Shard.Voter.OnDisconnected(node);
+        Shard.Copy.OnExit(node, 2 * Shard.Voter.HeartbeatInterval);
         _primary?.Followers.OnDisconnected(node);
         _node.Changed.Raise();
     }
