@@ -61,7 +61,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
         // After a crash, a snapshot can be of any age.
         if (_record is { Epoch: > 0 } record && record.Storage == persistence.Found
-            && (record.Storage == StorageFormat.Aof || (record.Storage == StorageFormat.Rdb && record.Validity == CopyRecord.Stopped)))
+            && record is { Storage: StorageFormat.Aof }
+                or { Storage: StorageFormat.Rdb, Validity: CopyRecord.Stopped or CopyRecord.Converted })
         {
             (Position, Source, Integrity) = (record.Position, record.Primary, record.GetIntegrity(node.Host.BootId));
         }
@@ -171,7 +172,14 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     /// <summary>Records the new format after the files have been converted.</summary>
     public async Task<bool> SaveFormatAsync() =>
         _record is null || _record.Storage == persistence.Current
-        || await SaveAsync(_record with { Storage = persistence.Current, Epoch = Position.Epoch == 0 ? 0 : _record.Epoch });
+        || await SaveAsync(_record with
+        {
+            Storage = persistence.Current,
+            Epoch = Position.Epoch == 0 ? 0 : _record.Epoch,
+            Validity = persistence.Current != StorageFormat.Rdb ? _record.Validity
+                : Integrity == Integrity.Whole ? CopyRecord.Stopped
+                : CopyRecord.Converted,
+        });
 
     /// <summary>Records that the files no longer have the data that the record describes.</summary>
     public Task<bool> ForgetAsync() =>

@@ -12,8 +12,8 @@ namespace NodeAgent.Core.Shards;
 /// </param>
 /// <param name="Storage">The format of the files.</param>
 /// <param name="Validity">
-/// When the files have every write: <see cref="Stopped"/>, <see cref="Always"/>, <see cref="Unknown"/>, or the ID of the machine's boot if
-/// only a crash of the machine loses buffered writes.
+/// When the files have every write: <see cref="Stopped"/>, <see cref="Always"/>, <see cref="Unknown"/>, <see cref="Converted"/>, or the
+/// ID of the machine's boot if only a crash of the machine loses buffered writes.
 /// </param>
 internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, string Kind, StorageFormat Storage, string Validity)
 {
@@ -32,6 +32,9 @@ internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, stri
 
     public const string Stopped = "stopped";
     public const string Always = "always";
+
+    /// <summary>The snapshot was converted from an AOF that may have lost writes, and the data hasn't changed since.</summary>
+    public const string Converted = "converted";
     public const string Unknown = "-";
 
     public Position Position => new(Kind == Assumed && Epoch > 0 ? Epoch - 1 : Epoch, Offset);

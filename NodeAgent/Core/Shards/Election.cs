@@ -188,8 +188,8 @@ internal sealed class Election
 
         // A slow disk delays AOF writes, so a running replica can have writes that a crashed primary's files lack.
         var hasFresherReplica = origin?.Copy!.Integrity == Integrity.Probable
-            && others is [{ Copy: { IsCaughtUp: true, SawExit: true } } first, ..] && HasReachedFloor(first)
-            && first.Copy.Position >= origin.Copy.Position;
+            && others.Exists(one => one.Copy is { IsCaughtUp: true, SawExit: true } copy && HasReachedFloor(one)
+                && copy.Position >= origin.Copy.Position);
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
 

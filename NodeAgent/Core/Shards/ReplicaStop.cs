@@ -16,6 +16,15 @@ internal static class ReplicaStop
     {
         var node = shard.Node;
         var start = node.Now;
+
+        // A former primary that has a successor misses writes from now on, like a replica that stops early.
+        if (shard.Copy.Source == node.Name
+            && shard.Voter.LiveTerms.Any(term => term.Shard == shard.Copy.Shard && term.Primary != node.Name))
+        {
+            shard.Ballots.LeftEarly = true;
+            await shard.Ballots.SaveAsync();
+        }
+
         while (shard.Copy is { IsLive: true, Shard: { } id } copy && copy.Source != node.Name && shard.Ballots[id].Primary is { } name
             && name != node.Name && node.IsServerRunning)
         {

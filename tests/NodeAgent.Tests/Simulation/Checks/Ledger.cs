@@ -56,7 +56,8 @@ internal sealed class Ledger(World world)
         // A cluster's server fences itself only when its own view has no majority. A node that hangs can't until it resumes.
         var since = server.Cluster is null ? failure.Since : Math.Max(failure.Since, world.Faults.LastPartition);
         var fenceTime = Math.Max(since + world.Options.DetectionTime, server.Node.LastHang) + Window;
-        write.Excuse = IsForced ? "forced promotion" : hasFailed && Now <= fenceTime ? "a replaced primary hadn't noticed yet" : null;
+        var isUnaware = Now <= fenceTime || server.Cluster is { HasVoterWithoutAddress: true };
+        write.Excuse = IsForced ? "forced promotion" : hasFailed && isUnaware ? "a replaced primary hadn't noticed yet" : null;
         if (write.Excuse is null)
         {
             Scheduler.Fail($"{server.Node} acknowledged {write}, although {shard.Primary!.Node} had replaced it");
@@ -106,6 +107,16 @@ internal sealed class Ledger(World world)
 
         HasPrimaryFailed |= _shards.Values.Any(shard => shard.Primary?.Node == node);
         OnCopyLost();
+    }
+
+    /// <summary>Allows for the time in which a primary still regards a replica that has lost power as connected.</summary>
+    public void OnPowerFailure(SimulatedNode node)
+    {
+        const int TwoHeartbeats = 2000;
+        if (GetCopy(node) is { } copy)
+        {
+            this[copy.Shard].LastTrouble = Now + TwoHeartbeats;
+        }
     }
 
     /// <summary>Excuses the writes whose last copy is being destroyed by a fault, or by a stop without persistence.</summary>

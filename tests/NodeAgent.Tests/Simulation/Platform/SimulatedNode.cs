@@ -139,6 +139,7 @@ internal sealed class SimulatedNode(World world, string name, int number, NodeKi
     {
         Log("loses power");
         world.Ledger.OnCrash(this);
+        world.Ledger.OnPowerFailure(this);
         Sockets.ToList().ForEach(socket => socket.Vanish());
         Disk.Files.ToList().ForEach(file => file.LosePower());
         (IsWanted, Boots) = (restartAfter is not null, Boots + 1);

@@ -233,6 +233,21 @@ public sealed class DiskScripts
         });
 
     [Fact]
+    public void A_copy_that_was_converted_to_a_snapshot_keeps_its_position_through_a_restart() => Run([SentinelPair], world =>
+    {
+        var primary = world.GetPrimary();
+        world.GetReplicas()[0].StopAndWait();
+        world.Wait(3000);
+        world.Quiesce();
+        world.StopTogether(world.GetSentinels());
+        primary.LosePower();
+        world.Durability = Durability.Snapshots;
+        primary.Start();
+        world.Wait(3000);
+        primary.StopAndWait();
+    });
+
+    [Fact]
     public void Changing_the_persistence_keeps_the_data() =>
         Run(AllRedis.Select(options => options with { Durability = Durability.Snapshots }), world =>
         {

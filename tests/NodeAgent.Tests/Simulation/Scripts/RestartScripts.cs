@@ -56,6 +56,20 @@ public sealed class RestartScripts
     });
 
     [Fact]
+    public void A_former_primary_waits_for_its_successor_if_the_voters_missed_the_last_writes() => Run([SentinelPair], world =>
+    {
+        var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Ledger.IsWriting = false;
+        former.StopAndWait();
+        world.StopTogether(world.GetSentinels());
+        world.Ledger.IsWriting = true;
+        world.Wait(1000);
+        successor.StopAndWait();
+        world.GetSentinels().Append(former).ToList().ForEach(node => node.Start());
+        world.AssertNotWritable();
+    });
+
+    [Fact]
     public void A_replica_that_was_killed_just_before_the_primary_stopped_waits_for_it() => Run(WithFailover, world =>
     {
         var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);

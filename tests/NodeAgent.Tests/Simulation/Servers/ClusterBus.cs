@@ -33,6 +33,9 @@ internal sealed partial class ClusterBus(RedisServer server)
     /// <summary>Gets the time at which a command last gave the node a master, or null. The others learn of that through gossip.</summary>
     public long? AssignedAt { get; private set; }
 
+    /// <summary>Gets a value indicating whether a master's address was reused. Redis never marks that master as failing.</summary>
+    public bool HasVoterWithoutAddress => _peers.Exists(peer => peer is { IsVoter: true, IsFailing: false, Entry.Address: null });
+
     private ClusterPeer Self => _peers[0];
 
     private ClusterPeer? Master => Find(Self.Entry.Master);
