@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 cache=tests/support/TestServers/obj/ahead
-compiler=$(dotnet msbuild tests/support/TestServers -getProperty:AheadCompiler)
+compiler=$(dotnet msbuild Hosting -getProperty:AheadCompiler)
 references=()
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | sed -n "s|^$framework \(11\.[^ ]*\) \[\(.*\)\]|\2/\1|p" | tail -n 1)/*.dll")

@@ -8,7 +8,7 @@ namespace ApiService.Cache;
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value of the key.</param>
 /// <param name="ServedBy">The node that served the request.</param>
-/// <param name="Master">The master that owns the key.</param>
+/// <param name="Master">The primary that owns the key.</param>
 /// <param name="Replica">A replica that can serve the key, or null if there is none.</param>
 /// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal sealed record CacheAnswer(

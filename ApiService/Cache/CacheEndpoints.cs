@@ -22,14 +22,14 @@ internal static class CacheEndpoints
     {
         var cache = routes.MapGroup("").WithTags("cache").ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         cache.MapGet("/cache", FromDefault(DefaultRead))
-            .WithReadMetadata("Reads a key from a replica, or from the master if no replica is available.");
+            .WithReadMetadata("Reads a key from a replica, or from the primary if no replica is available.");
         cache.MapGet("/{mode}/cache", FromMode(DefaultRead)).WithReadMetadata("Reads a key from the specified topology.");
         cache.MapGet("/cache/random", FromDefault(RandomRead))
             .WithReadMetadata("Reads a key from a random node that can serve it.");
         cache.MapGet("/{mode}/cache/random", FromMode(RandomRead))
             .WithReadMetadata("Reads a key from a random node in the specified topology.");
-        cache.MapPost("/cache", WriteToDefault).WithWriteMetadata("Sets a key on the master.");
-        cache.MapPost("/{mode}/cache", WriteToMode).WithWriteMetadata("Sets a key on the master of the specified topology.");
+        cache.MapPost("/cache", WriteToDefault).WithWriteMetadata("Sets a key on the primary.");
+        cache.MapPost("/{mode}/cache", WriteToMode).WithWriteMetadata("Sets a key on the primary of the specified topology.");
     }
 
     private static ValueTask<ReadResult> DefaultRead(IRedisConnection redis, string key, CancellationToken cancellationToken) =>

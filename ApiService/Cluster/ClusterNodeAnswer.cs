@@ -8,8 +8,8 @@ namespace ApiService.Cluster;
 /// <param name="Endpoint">The address that clients connect to, or null if the cluster has no address for the node.</param>
 /// <param name="BusPort">The cluster bus port.</param>
 /// <param name="Flags">The node flags, such as <c>master</c>, <c>slave</c>, <c>myself</c>, <c>fail?</c> and <c>fail</c>.</param>
-/// <param name="MasterId">The ID of the node's master, or null if the node is not a replica.</param>
-/// <param name="ConfigEpoch">The configuration epoch of the node, or of its master if it is a replica.</param>
+/// <param name="MasterId">The ID of the node's primary, or null if the node is not a replica.</param>
+/// <param name="ConfigEpoch">The configuration epoch of the node, or of its primary if it is a replica.</param>
 /// <param name="IsLinkConnected">Whether the queried node is connected to this node.</param>
 /// <param name="Slots">The hash slot ranges that the node serves, such as <c>0-5460</c>.</param>
 /// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>

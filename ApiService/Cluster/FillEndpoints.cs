@@ -23,7 +23,7 @@ internal static class FillEndpoints
     public static void MapFill(this IEndpointRouteBuilder routes) =>
         routes.MapMethods("/fillcluster", [HttpMethods.Get, HttpMethods.Post], Fill)
             .WithTags("cluster")
-            .WithSummary("Fills the cluster with test keys and returns the number written to each master.")
+            .WithSummary("Fills the cluster with test keys and returns the number written to each primary.")
             .WithMetadata(new BoundToMode(ClusterEndpoints.Mode), new WritesData())
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
 

@@ -14,7 +14,7 @@ internal static class DocumentationExtensions
             document.Info.Title = "Redis topologies";
             document.Info.Description =
                 "A single API for the master-replica, Sentinel, Cluster and Raft topologies. "
-                + "Each cache response identifies the node that served it, along with the current master and replica. "
+                + "Each cache response identifies the node that served it, along with the current primary and replica. "
                 + $"For a demo of the near cache, see [local and remote reads]({NearCacheEndpoints.PagePath}).";
             return Task.CompletedTask;
         });

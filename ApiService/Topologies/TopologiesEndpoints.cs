@@ -8,7 +8,7 @@ internal static class TopologiesEndpoints
     public static void MapTopologies(this IEndpointRouteBuilder routes) =>
         routes.MapGet("/topologies", Describe)
             .WithTags("topologies")
-            .WithSummary("Lists the configured topologies with their mode, health, masters, replicas and node roles.");
+            .WithSummary("Lists the configured topologies with their mode, health, primaries, replicas and node roles.");
 
     private static async Task<Ok<TopologyAnswer[]>> Describe(ConfiguredTopologies topologies, CancellationToken cancellationToken) =>
         TypedResults.Ok(await Task.WhenAll(topologies.All.Select(async connection => TopologyAnswer.From(

@@ -11,8 +11,8 @@ namespace ApiService.Topologies;
 /// <param name="IsDefault">Whether this topology serves the routes that don't specify a mode.</param>
 /// <param name="Health"><c>Healthy</c>, <c>Degraded</c> or <c>Unhealthy</c>.</param>
 /// <param name="Problems">The reasons why the topology is not healthy.</param>
-/// <param name="Masters">The masters that accept writes. A cluster has one per shard, and other modes have one.</param>
-/// <param name="Replicas">The replicas of those masters.</param>
+/// <param name="Masters">The primaries that accept writes. A cluster has one per shard, and other modes have one.</param>
+/// <param name="Replicas">The replicas of those primaries.</param>
 /// <param name="Nodes">All nodes in the topology.</param>
 /// <param name="Client">The client library used, <c>RedisLib</c> or <c>StackExchange</c>.</param>
 internal sealed record TopologyAnswer(
@@ -41,8 +41,8 @@ internal sealed record TopologyAnswer(
 /// <summary>The state of a node, as reported by the node itself.</summary>
 /// <param name="Endpoint">The address of the node.</param>
 /// <param name="Role"><c>master</c>, <c>replica</c>, <c>sentinel</c>, or <c>unknown</c> if the node doesn't respond.</param>
-/// <param name="Master">For a replica, its master. For a sentinel, the master that it reports.</param>
-/// <param name="Slots">In a cluster, the hash slot ranges served by the node or its master.</param>
+/// <param name="Master">For a replica, its primary. For a sentinel, the primary that it reports.</param>
+/// <param name="Slots">In a cluster, the hash slot ranges served by the node or its primary.</param>
 /// <param name="Problem">A description of the node's error, or null if there is none.</param>
 /// <param name="Raft">The node's Raft state. Omitted in other modes and when the node doesn't respond.</param>
 internal sealed record NodeAnswer(

@@ -67,8 +67,8 @@ internal static class TopologyStartup
         DefaultGroup = topology.Resource.Settings.ContainerUser,
         Callback = async (_, cancellationToken) =>
         {
-            var text = await topology.Controller.PrepareContainerAsync(node, cancellationToken).ConfigureAwait(false);
-            return topology.Plan.TlsFiles.Prepend(new(TopologyDirectory.ConfigurationFile, text))
+            var (name, text) = await topology.Controller.PrepareContainerAsync(node, cancellationToken).ConfigureAwait(false);
+            return topology.Plan.TlsFiles.Prepend(new(name, text))
                 .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
         },
     };

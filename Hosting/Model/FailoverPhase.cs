@@ -1,6 +1,6 @@
 namespace RedisTopologies.Hosting.Model;
 
-/// <summary>Describes a phase of a failover, which ends when a server logs a certain message.</summary>
+/// <summary>Describes a phase of a failover, which ends when a node logs a certain message.</summary>
 /// <param name="Name">The name of the phase's span.</param>
 /// <param name="Messages">The texts that end the phase if a log line contains one of them.</param>
 internal sealed record FailoverPhase(string Name, params string[] Messages)
@@ -16,6 +16,9 @@ internal sealed record FailoverPhase(string Name, params string[] Messages)
 
     /// <summary>Gets a value indicating whether the phase follows the promotion instead of preceding it.</summary>
     public bool FollowsPromotion { get; init; }
+
+    /// <summary>Gets the catch-up phase of a topology whose agents perform the handover.</summary>
+    public static FailoverPhase Handover { get; } = CatchUp("handing over to ") with { IsOnNewPrimary = false };
 
     /// <summary>Creates the phase of a planned failover in which the replica receives the last writes.</summary>
     public static FailoverPhase CatchUp(params string[] messages) =>

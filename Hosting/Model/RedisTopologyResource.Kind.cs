@@ -6,6 +6,7 @@ using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
+using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
 
@@ -63,11 +64,8 @@ public abstract partial class RedisTopologyResource
     /// </summary>
     internal virtual bool PersistsRoles => false;
 
-    /// <summary>
-    /// Gets a value indicating whether the servers automatically demote a second master to a replica, discarding any writes that it
-    /// accepted.
-    /// </summary>
-    internal virtual bool DemotesSecondMaster => false;
+    /// <summary>Gets a value indicating whether local nodes run under agents, which form the topology and choose its primary.</summary>
+    internal virtual bool HasLocalAgents => false;
 
     /// <summary>
     /// Gets a value indicating whether an operator must replace a partitioned master, by forcing a failover and later demoting that master.
@@ -78,7 +76,7 @@ public abstract partial class RedisTopologyResource
     internal virtual TimeSpan? FailureDetectionTime => null;
 
     /// <summary>Gets the phases that a failover can have in addition to the promotion, in order.</summary>
-    internal virtual IReadOnlyList<FailoverPhase> FailoverPhases => [FailoverPhase.CatchUp("Failover request received")];
+    internal virtual IReadOnlyList<FailoverPhase> FailoverPhases => [];
 
     /// <summary>Gets the setting that keeps an automatic failover from promoting a node, or null if there is none.</summary>
     internal virtual NodeSwitch? PromotionSetting => null;
@@ -127,6 +125,9 @@ public abstract partial class RedisTopologyResource
     /// <summary>Returns the command-line arguments that are passed to a node's server after the configuration file path.</summary>
     internal virtual IReadOnlyList<string> GetArguments(IRedisNodeResource node) => [];
 
+    /// <summary>Returns what a node's agent does.</summary>
+    internal virtual NodeKind GetKind(IRedisNodeResource node) => NodeKind.Standalone;
+
     internal abstract string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration);
 
     /// <summary>Gets an error message that explains why the nodes can't be deployed to Azure Container Apps, or null if they can.</summary>
@@ -152,14 +153,15 @@ public abstract partial class RedisTopologyResource
     internal virtual Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>>? FindEmptyVolumes => null;
 
     /// <summary>
-    /// Determines whether an unhealthy topology should be formed again. By default, this is the case when all nodes are responding.
+    /// Determines whether an unhealthy topology should be formed again. By default, it is if all nodes respond and have no agents.
     /// </summary>
-    internal virtual bool NeedsRepair(TopologyDescription description) => description.Nodes.All(node => node.Role != NodeRole.Unknown);
+    internal virtual bool NeedsRepair(TopologyDescription description) =>
+        !HasLocalAgents && description.Nodes.All(node => node.Role != NodeRole.Unknown);
 
     /// <summary>Returns the role of a responding node as shown in the dashboard.</summary>
     internal virtual string GetRoleText(NodeDescription node) => node.Role switch
     {
-        NodeRole.Master => RoleNames.Master,
+        NodeRole.Master => RoleNames.Primary,
         NodeRole.Replica => RoleNames.Replica,
         _ => "sentinel",
     };

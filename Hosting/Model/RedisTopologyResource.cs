@@ -2,6 +2,7 @@ using RedisLib;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.Encryption;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
@@ -90,6 +91,9 @@ public abstract partial class RedisTopologyResource(string name, RedisMode mode)
     internal string TemporaryPath { get; } = TemporaryRoot.NewPath();
 
     internal Func<KeyPair?> FindDeveloperCertificate { get; set; } = () => null;
+
+    /// <summary>Gets or sets a function that returns the image from which container nodes get the .NET runtime for their agents.</summary>
+    internal Func<string> GetRuntimeImage { get; set; } = () => NodeRuntime.DefaultImage;
 
     /// <summary>Gets or sets the object that creates the nodes in the application model. The value is null in publish mode.</summary>
     internal ITopologyNodes? NodesInModel { get; set; }

@@ -41,7 +41,11 @@ internal sealed record FaultPlan(string? UnavailableReason, IReadOnlyDictionary<
             node => node.Key,
             node => runtime.IsPersistent && assigned.ContainsKey(node.Key)
                 ? node.Value
-                : new NodePorts(FreePorts.Take(1)[0], TakeFor(node.Value.BusPort)) { TlsPort = TakeFor(node.Value.TlsPort) },
+                : new NodePorts(FreePorts.Take(1)[0], TakeFor(node.Value.BusPort))
+                {
+                    TlsPort = TakeFor(node.Value.TlsPort),
+                    AgentPort = TakeFor(node.Value.AgentPort),
+                },
             StringComparer.Ordinal))
         {
             DrillServers = [.. drillServers.Keys],

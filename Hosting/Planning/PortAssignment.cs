@@ -80,6 +80,16 @@ internal static class PortAssignment
         return new(Take(saved?.Port), BusPort: null) { TlsPort = server.TlsPort is null ? null : Take(saved?.TlsPort) };
     }
 
+    /// <summary>Assigns a port to each node's agent. A persistent node keeps its port, because a change would restart it.</summary>
+    public static Dictionary<string, NodePorts> WithAgentPorts(Dictionary<string, NodePorts> ports, PersistedState? kept)
+    {
+        FreePorts.Reserve(ports.Values.SelectMany(node => node.All));
+        return ports.ToDictionary(
+            node => node.Key,
+            node => node.Value with { AgentPort = kept?.Ports.GetValueOrDefault(node.Key)?.AgentPort ?? FreePorts.Take(1)[0] },
+            StringComparer.Ordinal);
+    }
+
     /// <summary>
     /// Assigns a TLS port to each node, reusing the saved port or selecting a free one. Consecutive ports aren't used because the ports
     /// after a fixed range may belong to another topology.

@@ -35,7 +35,7 @@ internal sealed record RuntimePlan(
 
         var directory = new TopologyDirectory(settings.DataDirectory ?? topology.TemporaryPath, topology.Name, settings.PersistsData);
         var saved = directory.ReadState(topology.Mode);
-        var decision = RuntimeDecision.Decide(settings, saved?.Runtime);
+        var decision = RuntimeDecision.Decide(settings, saved?.Runtime, topology.HasLocalAgents ? topology.GetRuntimeImage() : null);
         if (topology.SupportsBothServers && settings.Modules.Count == 0)
         {
             decision = decision.WithRaftNodeFallback(settings, executable => Machine.ServerProgram(executable).Error);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.Encryption;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
@@ -41,6 +42,9 @@ internal sealed class TopologyPlan
         Shape = topology.Shape.WithSpares(Math.Max(topology.Shape.Spares, savedNodes - topology.Shape.Size.DataNodes));
         _ports = PortAssignment.ForNodes(topology, Shape, SavedState, FindLostFiles(SavedState), freePorts, Directory);
         _ports = Tls is { HasPlaintextPorts: true } ? PortAssignment.WithTlsPorts(_ports, SavedState) : _ports;
+        _ports = topology.HasLocalAgents
+            ? PortAssignment.WithAgentPorts(_ports, IsPersistent ? SavedState : null)
+            : _ports.ToDictionary(node => node.Key, node => node.Value with { AgentPort = null }, StringComparer.Ordinal);
         RelayPort = Shape.HasMovingPrimary ? settings.RelayPort ?? PortAssignment.ForRelay(SavedState, _ports) : null;
         Membership = Membership.Create(Shape, Name, SavedState);
         Faults = FaultPlan.Create(topology, runtime, _ports);
@@ -199,7 +203,8 @@ internal sealed class TopologyPlan
 
     private IRedisNodeResource CreateNode(string name, bool isSentinel) => Decision.IsContainer
         ? new RedisNodeContainerResource(name, Resource.Settings.CommandInContainer, Resource, isSentinel)
-        : new RedisNodeProcessResource(name, CommandLine[0], GetDirectory(name).GetNodePath(name), Resource, isSentinel);
+        : new RedisNodeProcessResource(
+            name, Resource.HasLocalAgents ? LocalAgent.Dotnet : CommandLine[0], GetDirectory(name).GetNodePath(name), Resource, isSentinel);
 
     private string? ValidateRdbVersion(TopologySettings settings)
     {

@@ -1,4 +1,3 @@
-using NodeAgent.Core.Settings;
 using RedisTopologies.Hosting.Model.Configuration;
 
 namespace RedisTopologies.Hosting.Publishing;
@@ -17,8 +16,6 @@ internal interface ICustomPublishing
 
     /// <summary>Returns the topology's implementation, or the defaults if it has none.</summary>
     static ICustomPublishing For(RedisTopologyResource topology) => topology as ICustomPublishing ?? new Defaults();
-
-    NodeKind GetKind(IRedisNodeResource node) => NodeKind.Standalone;
 
     /// <summary>Returns all ACL rules of a user on a node.</summary>
     string GetRules(IRedisNodeResource node, TopologyUser user) => $"{user.Rules} {NodeUser.ClientRules}";

@@ -70,10 +70,17 @@ internal sealed class Agent : IAgent
     private async Task<NodeStatus> ReplyAsync(Request request)
     {
         _passwords.Learn(request.PasswordChange);
+        if (TopologyShape.Parse(request.Shape) is { } shape)
+        {
+            _node.EarlierCopy = request.EarlierCopy;
+            _membership.Request(shape);
+        }
+
         var result = request.Kind == RequestKind.Command ? await _commands.RunAsync(request.Command ?? []) : null;
         var status = new NodeStatus(_node.Name, _node.Host.Address)
         {
             IsReady = _health.Problem is null,
+            Problem = _health.Problem,
             IsStopping = _node.IsStopping,
             IsGivingWay = _turn.IsTaken,
             PasswordHash = _passwords.Hash,

@@ -33,7 +33,7 @@ internal sealed class NodeHost : INodeHost
     private readonly Identity _identity;
     private readonly LocalServer _server;
     private readonly Orchestrator _orchestrator;
-    private readonly HealthFiles _health;
+    private readonly HealthFiles? _health;
     private readonly Watchdog _watchdog = new();
     private readonly PeerNetwork _peers;
 
@@ -42,16 +42,16 @@ internal sealed class NodeHost : INodeHost
     public NodeHost(NodeEnvironment node, HostNames names, EventLoop core)
     {
         (_core, _settings, _names, _health, Name) = (core, node.Settings, names, node.Health, node.Name);
-        Placement = (NodeEnvironment.Get("MACHINE"), NodeEnvironment.Get("ZONE"));
-        var host = names.GetHost(Name);
+        Placement = (node.Read("MACHINE"), node.Read("ZONE"));
+        var host = GetHost(Name);
         Address = new(host, host, _settings.Port, _settings.BusPort, _settings.PeerTlsPort);
         _identity = new(Name, node.Secrets);
-        _server = new(_settings, node.Secrets, NodeEnvironment.Get, ServerConfiguration.GetPath(Placement.Machine, Placement.Zone), Log);
-        _orchestrator = new(_settings.Shape, NodeEnvironment.Get, node.Writer);
+        _server = new(_settings, node.Secrets, node.Read, node.ConfigurationPath, node.ServerCommand, Log);
+        _orchestrator = new(_settings.Shape, node.Read, node.Writer);
         var files = new DataDirectory(node.DataPath, Log);
         Files = files;
-        var hints = _settings.ConnectsByName ? null : new AddressHints(files);
-        _peers = new(_identity, AgentSettings.AgentPort, peer => Resolver.ResolveAsync(names.GetHost(peer)), hints);
+        var hints = HasOwnAddress ? new AddressHints(files) : null;
+        _peers = new(_identity, peer => GetPorts(peer).Agent, peer => Resolver.ResolveAsync(GetHost(peer)), hints);
     }
 
     public string Name { get; }
@@ -66,14 +66,18 @@ internal sealed class NodeHost : INodeHost
 
     public string? Password => _identity.Secrets.Password;
 
-    public long? MemoryLimit => Machine.ReadMemoryLimit();
+    /// <inheritdoc/>
+    /// <remarks>A local node has no limit of its own, although it can share one with the AppHost, as in a dev container.</remarks>
+    public long? MemoryLimit => _settings.Local is null ? Machine.ReadMemoryLimit() : null;
 
     public IDataDirectory Files { get; }
+
+    private bool HasOwnAddress => _settings is { ConnectsByName: false, Local: null };
 
     /// <summary>Finds the node's address, and follows any later change.</summary>
     public async Task FindAddressAsync()
     {
-        if (!_settings.ConnectsByName)
+        if (HasOwnAddress)
         {
             SetAddress(await OwnAddress.FindAsync(Address.Name, _names.PodAddresses) ?? IPAddress.Loopback);
             EventLoop.Detach(FollowAddressAsync());
@@ -83,7 +87,10 @@ internal sealed class NodeHost : INodeHost
     /// <summary>Starts to listen for other agents, and to watch the core.</summary>
     public void Start(IAgent agent)
     {
-        _peers.Start(agent, new(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, AgentSettings.AgentPort));
+        var address = _settings.Local?.ListenAddress is { } text ? IPAddress.Parse(text)
+            : Socket.OSSupportsIPv6 ? IPAddress.IPv6Any
+            : IPAddress.Any;
+        _peers.Start(agent, new(address, _settings.Local?.DirectPorts.Agent ?? AgentSettings.AgentPort));
         _watchdog.Start(() =>
         {
             Log($"exiting, because the agent has been stuck for {Watchdog.MaxTicks} seconds");
@@ -99,7 +106,7 @@ internal sealed class NodeHost : INodeHost
         // Don't wait long for the files, because a disk that hangs may be the reason for the exit.
         var reporter = new Thread(() =>
         {
-            _health.Clear();
+            _health?.Clear();
             _orchestrator.ReportExit();
         })
         { IsBackground = true };
@@ -115,7 +122,7 @@ internal sealed class NodeHost : INodeHost
 
     public Task<ServerExit> RunServerAsync(IReadOnlyList<string> settings) => _server.RunAsync(Address, settings);
 
-    public void StopServer(bool kill) => _server.Process.Stop(kill);
+    public void StopServer(bool kill) => _server.Stop(kill);
 
     public Task<IReadOnlyList<RespValue>?> SendAsync(IReadOnlyList<RedisCommand> commands, TimeSpan timeout) =>
         _server.Client.SendAsync(commands, timeout);
@@ -128,9 +135,10 @@ internal sealed class NodeHost : INodeHost
     public string? ExplainFailure(string node) => _peers.ExplainFailure(node);
 
     public async Task<bool> IsServingAsync(string node) =>
-        (await Task.WhenAll((await _peers.LocateAsync(node)).Select(_server.Client.ProbeAsync))).Contains(true);
+        (await Task.WhenAll((await _peers.LocateAsync(node)).Select(host => _server.Client.ProbeAsync(host, GetPorts(node).Server))))
+        .Contains(true);
 
-    public TopologyShape? ReadShape() => _orchestrator.ReadShape();
+    public TopologyShape? ReadShape() => _settings.Local is null ? _orchestrator.ReadShape() : null;
 
     public Task<TimeSpan> ConfirmStopAsync() => _orchestrator.ConfirmStopAsync();
 
@@ -139,16 +147,28 @@ internal sealed class NodeHost : INodeHost
     public void ReportHealth(bool isAlive, string? problem)
     {
         _watchdog.Reset();
-        if (_health.Report(isAlive, problem))
+        if (_health?.Report(isAlive, problem) == true)
         {
             _orchestrator.RefreshPrimary();
         }
     }
 
-    public void Log(string message) => Output.WriteLine($"{Name}: {message}");
+    /// <inheritdoc/>
+    /// <remarks>A local node's lines have the time, which the AppHost needs for the spans of a failover.</remarks>
+    public void Log(string message) =>
+        Output.WriteLine(_settings.Local is null ? $"{Name}: {message}" : $"{Name}: {Time.GetUtcNow():HH':'mm':'ss'.'fff} {message}");
+
+    private string GetHost(string node) => _settings.Local?.Host ?? _names.GetHost(node);
+
+    /// <summary>Returns a node's announced ports. They are 0 for a local node that the AppHost no longer declares.</summary>
+    private LocalPorts GetPorts(string node) => _settings.Local is { } local
+        ? local.Peers.GetValueOrDefault(node) ?? new(0, 0)
+        : new(_settings.Port, AgentSettings.AgentPort);
 
     /// <summary>Uses loopback for this node's server, because its name needs DNS and can lead to another revision.</summary>
-    private RedisEndpoint Localize(RedisEndpoint server) => server.Host == Address.Host ? new("127.0.0.1", server.Port) : server;
+    private RedisEndpoint Localize(RedisEndpoint server) => _settings.Local is { } local
+        ? Address.IsAt(server) ? new("127.0.0.1", local.DirectPorts.Server) : server
+        : server.Host == Address.Host ? new("127.0.0.1", server.Port) : server;
 
     private void SetAddress(IPAddress address)
     {

@@ -14,13 +14,13 @@ internal sealed class NodeRunner
     private volatile NodeHost? _host;
     private Agent? _agent;
 
-    public static int Run(string directory)
+    public static int Run(string directory, string[] serverCommand)
     {
         var runner = new NodeRunner();
         AppDomain.CurrentDomain.ProcessExit += (_, _) => runner._host?.Exit();
         AppDomain.CurrentDomain.UnhandledException += (_, failure) => Crash(failure.ExceptionObject);
         using var signals = new StopSignals(() => runner._core.Post(runner.Stop));
-        return runner._core.RunAsync(() => runner.RunAsync(directory)).GetAwaiter().GetResult();
+        return runner._core.RunAsync(() => runner.RunAsync(directory, serverCommand)).GetAwaiter().GetResult();
     }
 
     /// <summary>Exits without the core dump that the runtime would write, which contains secrets and delays the restart.</summary>
@@ -30,18 +30,24 @@ internal sealed class NodeRunner
         Environment.Exit(1);
     }
 
-    private async Task<int> RunAsync(string directory)
+    private async Task<int> RunAsync(string directory, string[] serverCommand)
     {
         try
         {
-            var node = new NodeEnvironment(directory);
-            var handover = NodeEnvironment.Get("CONTAINER_APP_REVISION") is { } revision ? new RevisionHandover(node, revision) : null;
-            await (handover?.AcquireAsync() ?? Task.CompletedTask);
-            var host = _host = new(node, await HostNames.LoadAsync(node.Name, node.Settings.Topology, NodeEnvironment.Get), _core);
+            var node = new NodeEnvironment(directory, serverCommand);
+            Func<Agent, Task>? giveWay = null;
+            if (OperatingSystem.IsLinux() && node.Read("CONTAINER_APP_REVISION") is { } revision)
+            {
+                var handover = new RevisionHandover(node, revision);
+                await handover.AcquireAsync();
+                giveWay = handover.GiveWayAsync;
+            }
+
+            var host = _host = new(node, await HostNames.LoadAsync(node.Name, node.Settings.Topology, node.Read), _core);
             await host.FindAddressAsync();
             _agent = new(host, node.Settings, Roles.Create);
             host.Start(_agent);
-            EventLoop.Detach(handover?.GiveWayAsync(_agent) ?? Task.CompletedTask);
+            EventLoop.Detach(giveWay?.Invoke(_agent) ?? Task.CompletedTask);
         }
         catch (Exception exception) when (exception is StartException or SocketException || SmallFile.IsFailure(exception))
         {

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using NodeAgent.Core;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Host.Common;
@@ -6,6 +7,7 @@ using NodeAgent.Host.Platform;
 namespace NodeAgent.Host;
 
 /// <summary>Takes the data directory from an older Azure revision, and gives it to a newer one.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class RevisionHandover(NodeEnvironment node, string revision)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -23,7 +25,7 @@ internal sealed class RevisionHandover(NodeEnvironment node, string revision)
         var acquired = _disk.RunAsync(WaitForDirectoryAsync);
         do
         {
-            _ = node.Health.Report(isAlive: true, "waiting for another revision to release the data directory");
+            _ = node.Health?.Report(isAlive: true, "waiting for another revision to release the data directory");
         }
         while (!await Deadline.WaitAsync(acquired, PollInterval));
 

@@ -29,7 +29,7 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");
         await Expect(page.Locator(".lane").Last).ToBeInViewportAsync(new() { Ratio = 1 });
-        await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("sentinels promoted");
+        await Expect(page.Locator("[data-result=sentinel]")).ToContainTextAsync("other nodes promoted");
         await Expect(page.Locator("#topologies .pill.success")).ToHaveCountAsync(4);
         await browser.AssertNoErrorsOrViolationsAsync();
 

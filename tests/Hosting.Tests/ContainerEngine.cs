@@ -12,6 +12,7 @@ internal static class ContainerEngine
     public const string NodeImage = "localhost/node-test";
     public const string RaftNodeImage = "raftnode-test";
     public const string RaftNodeTag = "local";
+    public const string RuntimeImage = "localhost/dotnet-test-runtime:11.0";
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
@@ -44,7 +45,8 @@ internal static class ContainerEngine
         SkipReason ?? GetSkipReason(new ContainerImage(NodeImage, "local"), "../desktop/run");
 
     public static IResourceBuilder<T> WithTestImage<T>(this IResourceBuilder<T> topology)
-        where T : RedisTopologyResource => topology.WithImage(Image, Tag);
+        where T : RedisTopologyResource =>
+        topology.WithImage(Image, Tag).WithWorkloadOptions(options => options.RuntimeImage = RuntimeImage);
 
     /// <summary>Runs the container engine's CLI and returns its output. Fails the test if the command fails.</summary>
     public static async Task<string> RunAsync(params string[] arguments)

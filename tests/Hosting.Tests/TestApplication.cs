@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using RedisLib;
 using RedisLib.Resp;
 using RedisTopologies.Hosting.Control.Status;
+using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Testing;
 using KitApplication = RedisTopologies.Testing.TestApplication;
 
@@ -44,7 +45,11 @@ internal sealed class TestApplication : IAsyncDisposable
 
     /// <summary>Starts an application without waiting for startup to complete.</summary>
     public static async Task<TestApplication> BeginAsync(Action<IDistributedApplicationBuilder> configure) =>
-        new(await KitApplication.BuildAsync(KitApplication.CreateBuilder(configure)));
+        new(await KitApplication.BuildAsync(KitApplication.CreateBuilder(builder =>
+        {
+            builder.Configuration["Workloads:Defaults:RuntimeImage"] = ContainerEngine.RuntimeImage;
+            configure(builder);
+        })));
 
     /// <summary>Starts an application with one topology and waits until the topology is healthy.</summary>
     public static async Task<TestApplication> StartAsync<T>(
@@ -114,6 +119,10 @@ internal sealed class TestApplication : IAsyncDisposable
         SnapshotAsync(resource, snapshot => GetProperty(snapshot, property));
 
     public Task<string?> StateAsync(string resource) => SnapshotAsync(resource, snapshot => snapshot.State?.Text);
+
+    /// <summary>Returns the ID of a node's first process, which is its agent if it has one.</summary>
+    public async Task<int> ProcessIdAsync(string node) =>
+        int.Parse(ResourceIds.Get(await WaitForAsync(node, now => ResourceIds.Get(now) is not null))!, provider: null);
 
     /// <summary>Returns the connection string that an app would receive if it started now.</summary>
     public Task<string?> ConnectionStringAsync(string topology) =>

@@ -50,9 +50,10 @@ internal static class TestTopologies
 
     public static async Task AssertKilledMasterRejoinsAsync(TestApplication application, RedisMode mode)
     {
+        var label = mode == RedisMode.Sentinel ? "primary" : "primaries";
         await application.ExecuteAsync("cache-1", CommandNames.Kill);
         await application.WaitForPropertyAsync("cache", NodeStatus.TopologyProperty, value => value is not null
-            && value.StartsWith("5 of 6 up, master", StringComparison.Ordinal) && !value.Contains("cache-1", StringComparison.Ordinal)
+            && value.StartsWith($"5 of 6 up, {label} ", StringComparison.Ordinal) && !value.Contains("cache-1", StringComparison.Ordinal)
             && (mode == RedisMode.Sentinel || value.Split(',').Length == 4));
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
         await application.WaitForRoleAsync("cache-1", "replica");

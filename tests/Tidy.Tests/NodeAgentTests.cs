@@ -19,7 +19,8 @@ public sealed partial class NodeAgentTests
         select $"Update '{lines[0]}' in tests/suites/simulation/rules.txt");
 
     [GeneratedRegex(
-        @"\b(NodeAgent\.Host|System\.(IO|Net\.Sockets|Diagnostics)|TimeProvider\.System|Stopwatch|PeriodicTimer|CancelAfter|Random\w*\."
+        @"\b(NodeAgent\.Host|System\.(IO|Net\.Sockets|Diagnostics(?!\.CodeAnalysis))|TimeProvider\.System|Stopwatch"
+            + @"|PeriodicTimer|CancelAfter|Random\w*\."
             + @"|DateTime(Offset)?\.(Utc)?Now|Guid\.NewGuid|(?<!\.)(File|Directory|Environment|Console|Dns)\.|Task\.Delay"
             + @"|Task\.(Run|Yield|Factory)\b|Thread\w*\.|new Thread|Parallel\.|ConfigureAwait|Interlocked\.|lock \()",
         RegexOptions.ExplicitCapture,

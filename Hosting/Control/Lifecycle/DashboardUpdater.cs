@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Agents;
 using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Network.Faults;
@@ -36,8 +37,8 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     /// <summary>Gets the callback that returns the network faults of a node, or of the whole topology if the node is null.</summary>
     public Func<string?, IReadOnlyList<NetworkFault>> GetFaults { get; init; } = _ => [];
 
-    /// <summary>Gets the callback that returns the missing primaries that the topology can't replace without an operator.</summary>
-    public Func<TopologyDescription, IEnumerable<RedisEndpoint>> GetAwaitedPrimaries { get; init; } = _ => [];
+    /// <summary>Gets the callback that returns what the topology is waiting for, if only a node or an operator can end the wait.</summary>
+    public Func<TopologyDescription, TopologyWait?> GetWait { get; init; } = _ => null;
 
     /// <summary>Sets the endpoints of the nodes, keyed by node name.</summary>
     public void SetEndpoints(Dictionary<string, RedisEndpoint> endpoints)
@@ -143,9 +144,12 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     /// <param name="lastFailover">A description of the last failover, or null.</param>
     public async Task ShowAsync(TopologyDescription description, TopologyStatistics statistics, string? lastFailover)
     {
+        // The key count is unknown unless every primary has reported its own.
+        var hasKeyCount = description.Masters.Count(statistics.Nodes.ContainsKey) >= plan.Membership.Masters;
         var status = statistics.GetProperties(description.Masters)
+            .Where(property => hasKeyCount || property.Key != TopologyStatistics.KeysProperty)
             .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.GetSummary(plan.Resource, description, Names, plan.Membership.IsRetired)));
-        status = WithWait(status, [.. GetAwaitedPrimaries(description).Select(primary => NodeStatus.GetName(primary, Names))]);
+        status = WithWait(status, GetWait(description));
         var faults = NetworkFault.Describe(GetFaults(null));
         status = faults is null ? status : status.Append(new(NodeStatus.FaultsProperty, faults));
         var resize = plan.Membership.ResizeStatus;
@@ -172,14 +176,10 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     }
 
     /// <summary>Adds the properties that name the primaries that the topology is waiting for, and the next step.</summary>
-    /// <remarks>
-    /// The key count is hidden because it excludes the missing primaries. The values are short because the dashboard truncates long text.
-    /// </remarks>
-    private static IEnumerable<KeyValuePair<string, string>> WithWait(IEnumerable<KeyValuePair<string, string>> status, string[] awaited) =>
-        awaited.Length == 0 ? status : status
-            .Where(property => property.Key != TopologyStatistics.KeysProperty)
-            .Append(new(NodeStatus.WaitingForProperty, $"{string.Join(", ", awaited)}, which may have the latest writes"))
-            .Append(new(NodeStatus.NextStepProperty, $"Start {awaited[0]}, or run Force failover and lose them"));
+    private static IEnumerable<KeyValuePair<string, string>> WithWait(
+        IEnumerable<KeyValuePair<string, string>> status, TopologyWait? wait) => wait is null ? status : status
+        .Append(new(NodeStatus.WaitingForProperty, $"{wait.Names}, which may have the latest writes"))
+        .Append(new(NodeStatus.NextStepProperty, wait.NextStep));
 
     private Task ShowStatusAsync(IEnumerable<KeyValuePair<string, string>> status)
     {

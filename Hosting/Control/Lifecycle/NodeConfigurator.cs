@@ -1,11 +1,12 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using RedisLib;
+using RedisTopologies.Hosting.Control.Agents;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Network.Containers;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 
@@ -21,90 +22,84 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private static readonly TimeSpan PortPollInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrentDictionary<string, bool> _startedSentinels = new(StringComparer.Ordinal);
-
     /// <summary>Gets or sets a value indicating whether the topology has been formed.</summary>
     public bool IsFormed { get; set; }
 
-    /// <summary>Writes the configuration and TLS files of a process node.</summary>
-    /// <param name="node">The node that is about to start.</param>
-    /// <param name="master">The name of the master that the node should replicate at startup, or null.</param>
-    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <summary>Gets the client for the nodes' agents, or null if they have none.</summary>
+    public AgentClient? Agents { get; init; }
+
+    /// <summary>Writes the configuration and TLS files of a process node that is about to start.</summary>
     /// <exception cref="DistributedApplicationException">Another process is using one of the node's ports.</exception>
-    public async Task PrepareProcessAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken)
+    public async Task PrepareProcessAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         await WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
-
-        // A sentinel saves its peers in its configuration file. Keep the file if it is from this run, but replace one from an earlier run.
-        var keepsFile = node.IsSentinel && !_startedSentinels.TryAdd(node.Name, value: true);
-        var directory = plan.GetDirectory(node.Name);
-        if (!keepsFile || !File.Exists(directory.GetConfigurationPath(node.Name)))
+        var (file, text) = await BuildFileAsync(node, cancellationToken).ConfigureAwait(false);
+        var directory = plan.GetDirectory(node.Name).GetNodePath(node.Name);
+        PrivateFiles.CreateDirectory(directory);
+        foreach (var (path, content) in plan.TlsFiles.Select(tls => (Path.Combine(GetTlsDirectory(node), tls.Key), tls.Value))
+            .Prepend((Path.Combine(directory, file), text)))
         {
-            var text = await BuildConfigurationAsync(node, master, cancellationToken).ConfigureAwait(false);
-            await directory.WriteConfigurationAsync(node.Name, text, cancellationToken).ConfigureAwait(false);
-        }
-
-        foreach (var (name, content) in plan.TlsFiles)
-        {
-            PrivateFiles.CreateDirectory(GetTlsDirectory(node));
-            PrivateFiles.Write(Path.Combine(GetTlsDirectory(node), name), content);
+            PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
+            PrivateFiles.Write(path, content);
         }
     }
 
-    /// <summary>Generates the contents of a node's configuration file.</summary>
+    /// <summary>Returns the relative path and the contents of the file that configures a node's agent, or else its server.</summary>
     /// <exception cref="DistributedApplicationException">A password can't be used in a connection string.</exception>
-    public Task<string> BuildConfigurationAsync(IRedisNodeResource node, string? master, CancellationToken cancellationToken) =>
-        BuildAsync(node, master, !plan.DrillServers.Contains(node), cancellationToken);
+    public Task<(string Path, string Text)> BuildFileAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
+        BuildAsync(node, !plan.DrillServers.Contains(node), cancellationToken);
 
-    private async Task<string> BuildAsync(IRedisNodeResource node, string? master, bool isClosed, CancellationToken cancellationToken)
+    private async Task<(string Path, string Text)> BuildAsync(IRedisNodeResource node, bool isClosed, CancellationToken cancellationToken)
     {
-        var configuration = new NodeConfiguration
+        var configuration = await CreateConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
+        if (Agents is not null)
         {
-            // A persistent node's configuration must not mention the relay, because any change restarts the node.
-            Address = plan.IsPersistent ? GetDirectAddress(node) : GetAddress(node),
-            DirectAddress = GetDirectAddress(node),
-            Directory = plan.Decision.IsContainer
-                ? NodeConfiguration.ContainerDataDirectory
-                : plan.GetDirectory(node.Name).GetNodePath(node.Name),
-            IsContainer = plan.Decision.IsContainer,
-            Password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false),
-            Users = await Task.WhenAll(plan.Resource.Settings.Users.Select(async user => new NodeUser(
-                user.Name,
-                user.Rules,
-                await ResolvePasswordAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
-            TlsDirectory = plan.Tls is null ? null : GetTlsDirectory(node),
-            PeerSecret = plan.Resource.PeerSecret is { } secret
-                ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false)
-                : null,
-            RemovalCount = plan.Membership.RemovalCounts.GetValueOrDefault(node.Name),
-            Master = node.IsSentinel || master is null || master == node.Name
-                ? null
-                : GetAddress(plan.DataNodes.First(other => other.Name == master)),
-            Snapshots = plan.Resource.Settings.Snapshots,
-            ForceShutdown = !plan.Directory.IsPersistent && plan.Server is not null,
-            Extra = plan.Membership.IsRetired && (master ?? node.Name) == node.Name
-                ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
-                : plan.Resource.Settings.GetExtraLines(),
-        };
+            return new AgentFile(plan, GetAddress, Agents.Secret).Create(node, configuration);
+        }
+
         if (isClosed && IsFormed && plan.Resource.PromotionSetting is { } setting && NodeSwitch.CanStartClosed(plan.Resource.Settings))
         {
             configuration = configuration with { Extra = [.. configuration.Extra, new(setting.Name, setting.Closed)] };
         }
 
-        if (isClosed && !node.IsSentinel && configuration.Master is null)
+        if (isClosed)
         {
             configuration = configuration with { Extra = [.. configuration.Extra, .. WriteGuard.GetClosingLines(plan, IsFormed)] };
         }
 
-        return plan.DrillServers.Contains(node)
+        return (TopologyDirectory.ConfigurationFile, plan.DrillServers.Contains(node)
             ? configuration.BuildDrillServerConfig()
-            : plan.Resource.BuildConfiguration(node, configuration);
+            : plan.Resource.BuildConfiguration(node, configuration));
     }
 
-    /// <summary>Computes a hash of a node's configuration, routes and TLS files, excluding its replication role.</summary>
+    private async Task<NodeConfiguration> CreateConfigurationAsync(IRedisNodeResource node, CancellationToken cancellationToken) => new()
+    {
+        // A persistent node's configuration must not mention the relay, because any change restarts the node.
+        Address = plan.IsPersistent ? GetDirectAddress(node) : GetAddress(node),
+        DirectAddress = GetDirectAddress(node),
+        Directory = plan.Decision.IsContainer
+            ? NodeConfiguration.ContainerDataDirectory
+            : plan.GetDirectory(node.Name).GetNodePath(node.Name),
+        IsContainer = plan.Decision.IsContainer,
+        Password = await GetPasswordAsync(cancellationToken).ConfigureAwait(false),
+        Users = await Task.WhenAll(plan.Resource.Settings.Users.Select(async user => new NodeUser(
+            user.Name,
+            user.Rules,
+            await ResolvePasswordAsync(user.Password, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false),
+        TlsDirectory = plan.Tls is null ? null : GetTlsDirectory(node),
+        PeerSecret = plan.Resource.PeerSecret is { } secret ? await secret.GetValueAsync(cancellationToken).ConfigureAwait(false) : null,
+        RemovalCount = plan.Membership.RemovalCounts.GetValueOrDefault(node.Name),
+        Snapshots = plan.Resource.Settings.Snapshots,
+        ForceShutdown = !plan.Directory.IsPersistent && plan.Server is not null,
+        Extra = plan.Membership.IsRetired
+            ? [.. plan.Resource.Settings.GetExtraLines(), new("replicaof", "127.0.0.1 0")]
+            : plan.Resource.Settings.GetExtraLines(),
+    };
+
+    /// <summary>Computes a hash of a node's configuration, routes and TLS files.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var text = await BuildAsync(node, master: null, isClosed: false, cancellationToken).ConfigureAwait(false);
+        var (_, text) = await BuildAsync(node, isClosed: false, cancellationToken).ConfigureAwait(false);
         text += plan.HasForwarder ? ForwarderRoutes.ForNode(plan, node).ToText() : string.Empty;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(plan.TlsFiles.Values))));
     }
@@ -120,14 +115,18 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
             plan.AnnounceAddress.ToString(),
             ports[plan.AnnouncedEndpointName],
             ports.GetValueOrDefault(plan.Resource.BusEndpointName),
-            PlaintextPort: plan.Tls is { HasPlaintextPorts: true } ? ports[RedisTopologyResource.EndpointName] : 0);
+            PlaintextPort: plan.Tls is { HasPlaintextPorts: true } ? ports[RedisTopologyResource.EndpointName] : 0)
+        {
+            AgentPort = plan.GetPorts(node.Name).AgentPort ?? 0,
+        };
     }
 
     /// <summary>Returns the address on which a node listens, which bypasses the fault relay.</summary>
     public NodeAddress GetDirectAddress(IRedisNodeResource node) => plan.Faults.DirectPorts.GetValueOrDefault(node.Name) is not { } ports
         ? GetAddress(node)
-        : plan.Tls is { HasPlaintextPorts: true } ? new($"{plan.DirectAddress}", ports.TlsPort!.Value, ports.BusPort ?? 0, ports.Port)
-        : new($"{plan.DirectAddress}", ports.Port, ports.BusPort ?? 0);
+        : (plan.Tls is { HasPlaintextPorts: true }
+            ? new NodeAddress($"{plan.DirectAddress}", ports.TlsPort!.Value, ports.BusPort ?? 0, ports.Port)
+            : new NodeAddress($"{plan.DirectAddress}", ports.Port, ports.BusPort ?? 0)) with { AgentPort = ports.AgentPort ?? 0 };
 
     /// <summary>Returns the endpoints on which the nodes listen, keyed by their announced endpoints.</summary>
     public Dictionary<RedisEndpoint, RedisEndpoint> GetDirectEndpoints() =>
@@ -178,5 +177,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private string GetTlsDirectory(IRedisNodeResource node) => plan.Decision.IsContainer
         ? NodeConfiguration.ContainerConfigurationDirectory
-        : (plan.DrillServers.Contains(node) ? plan.SessionDirectory : plan.KeyDirectory).GetNodePath(node.Name);
+        : Path.Combine(
+            (plan.DrillServers.Contains(node) ? plan.SessionDirectory : plan.KeyDirectory).GetNodePath(node.Name),
+            Agents is null ? "" : LocalAgent.SettingsDirectory);
 }

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Agents;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
-/// <summary>Tracks the copy of the data on each node, and lets an automatic failover promote only those that are current.</summary>
+/// <summary>Tracks the copy of the data on each cluster node, and lets an automatic failover promote only those that are current.</summary>
 /// <remarks>A node that restarts is closed by its configuration file. It's opened once it has synchronized and saved its data.</remarks>
 /// <param name="plan">The plan of the topology.</param>
 /// <param name="observer">The observer, whose connections the guard uses.</param>
@@ -22,14 +23,13 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
 
     /// <summary>The commands that close a node that wasn't responding. The node isn't opened while its command is pending.</summary>
     private readonly Dictionary<RedisEndpoint, Task> _closing = [];
-    private volatile ImmutableDictionary<RedisEndpoint, CopyState> _copies = ImmutableDictionary<RedisEndpoint, CopyState>.Empty;
-    private bool _areSentinelsHeld;
+    private volatile ImmutableDictionary<RedisEndpoint, ObservedCopy> _copies = ImmutableDictionary<RedisEndpoint, ObservedCopy>.Empty;
     private long _polls;
 
-    /// <summary>Gets a value indicating whether the topology has replicas that can be behind their primary.</summary>
-    public bool IsEnabled => plan.Resource.NeedsOperator || plan.Resource.FailureDetectionTime is not null;
+    /// <summary>Gets a value indicating whether the topology has replicas that can be behind their primary, and no agents.</summary>
+    public bool IsEnabled => plan.Resource is { FailureDetectionTime: not null, HasLocalAgents: false };
 
-    public CopyState this[RedisEndpoint node] => _copies.GetValueOrDefault(node) ?? new();
+    public ObservedCopy this[RedisEndpoint node] => _copies.GetValueOrDefault(node) ?? new();
 
     /// <summary>Returns the replicas of a primary that responded in an observation, starting with the best copy.</summary>
     public IEnumerable<RedisEndpoint> GetReplicas(TopologyDescription observed, RedisEndpoint primary) => observed.Nodes
@@ -49,10 +49,6 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
     public IEnumerable<RedisEndpoint> GetAwaitedPrimaries(TopologyDescription observed) =>
         GetMissingPrimaries(observed)
             .Where(primary => IsEnabled && !GetReplicas(observed, primary).Any(replica => this[replica].IsEligible));
-
-    public string DescribeWait(RedisEndpoint primary) =>
-        $"waiting for {primary}, which may have the only copy of the latest writes. "
-        + $"Start it, or run 'force-fail-over' on {plan.Name} to promote a replica and lose those writes";
 
     /// <summary>Updates the nodes from an observation, and returns the observation with the problems that the guard has found.</summary>
     public async Task<TopologyDescription> InspectAsync(TopologyDescription observed)
@@ -94,6 +90,8 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
     });
 
     public void Dispose() => _updateLock.Dispose();
+
+    private string DescribeWait(RedisEndpoint primary) => new TopologyWait([$"{primary}"]).Describe(plan.Name);
 
     private async Task UpdateAsync(TopologyDescription observed, Func<Task> update)
     {
@@ -143,7 +141,6 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
     /// <summary>Changes the settings of the servers that don't match their state yet.</summary>
     private async Task ApplyAsync(TopologyDescription observed)
     {
-        await HoldSentinelsAsync(observed, _copies.Values.Any(copy => copy.HasNoSuccessor)).ConfigureAwait(false);
         if (plan.Resource.PromotionSetting is not { } setting)
         {
             return;
@@ -173,7 +170,7 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
     /// <remarks>Redis keeps that flag for up to two node timeouts, even if the primary has restarted.</remarks>
     private async Task<bool> HasOutdatedFailureAsync(NodeDescription replica)
     {
-        if (!plan.Resource.PersistsRoles || replica.Role != NodeRole.Replica)
+        if (replica.Role != NodeRole.Replica)
         {
             return false;
         }
@@ -189,20 +186,6 @@ internal sealed class PromotionGuard(TopologyPlan plan, TopologyObserver observe
         catch (Exception failure) when (failure is RedisException or ObjectDisposedException)
         {
             return true;
-        }
-    }
-
-    /// <summary>Keeps the sentinels from considering the primary down, or releases them. This covers unresponsive replicas.</summary>
-    private async Task HoldSentinelsAsync(TopologyDescription observed, bool isHeld)
-    {
-        if (isHeld != _areSentinelsHeld && plan.Resource.ServiceName is { } service)
-        {
-            // RedisLib reports a sentinel that has this value, so one that misses its release is repaired.
-            var milliseconds = isHeld ? int.MaxValue : (long)plan.Resource.Settings.DownAfter.TotalMilliseconds;
-            var command = RedisCommand.Create("SENTINEL", "SET", service, "down-after-milliseconds", milliseconds);
-            var sentinels = observed.Nodes.Where(node => node.Role == NodeRole.Sentinel);
-            await Task.WhenAll(sentinels.Select(node => TrySendAsync(node.Endpoint, command))).ConfigureAwait(false);
-            _areSentinelsHeld = isHeld;
         }
     }
 

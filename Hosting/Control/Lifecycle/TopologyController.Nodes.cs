@@ -14,12 +14,13 @@ internal sealed partial class TopologyController
             ExitCleanup.Shared.RemoveDirectoryAtExit(directory);
         }
 
-        var master = await JoinAsync(node, cancellationToken).ConfigureAwait(false);
-        await _configurator.PrepareProcessAsync(node, master, cancellationToken).ConfigureAwait(false);
+        await JoinAsync(node, cancellationToken).ConfigureAwait(false);
+        await _configurator.PrepareProcessAsync(node, cancellationToken).ConfigureAwait(false);
+        Greet(node);
     }
 
-    /// <summary>Returns the configuration file contents for a container node. Called each time the node is about to start.</summary>
-    public async Task<string> PrepareContainerAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    /// <summary>Returns the file that configures a container node. Called each time the node is about to start.</summary>
+    public async Task<(string Path, string Text)> PrepareContainerAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         if (_plan.GetDirectory(node.Name).IsPersistent)
         {
@@ -28,8 +29,9 @@ internal sealed partial class TopologyController
         }
 
         await _configurator.WaitForPortsUnlessPersistentAsync(node, cancellationToken).ConfigureAwait(false);
-        var master = await JoinAsync(node, cancellationToken).ConfigureAwait(false);
-        return await _configurator.BuildConfigurationAsync(node, master, cancellationToken).ConfigureAwait(false);
+        await JoinAsync(node, cancellationToken).ConfigureAwait(false);
+        Greet(node);
+        return await _configurator.BuildFileAsync(node, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="NodeConfigurator.FingerprintAsync"/>
@@ -38,25 +40,16 @@ internal sealed partial class TopologyController
 
     private IEnumerable<TopologyDirectory> Directories => new[] { _plan.Directory, _plan.KeyDirectory, _plan.SessionDirectory }.Distinct();
 
-    /// <summary>
-    /// Makes a starting node a member, and returns the master that it should replicate, or null. If the topology is already formed, the
-    /// nodes are queried first. A drill server doesn't join.
-    /// </summary>
-    private async Task<string?> JoinAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    /// <summary>Makes a starting node a member. A drill server doesn't join.</summary>
+    private async Task JoinAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        if (_plan.DrillServers.Contains(node))
+        if (!_plan.DrillServers.Contains(node))
         {
-            return null;
+            _plan.Membership.Join(node.Name);
+            await ReplaceIfDataIsLostAsync(node, cancellationToken).ConfigureAwait(false);
+            await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
         }
-
-        _plan.Membership.Join(node.Name);
-        await ReplaceIfDataIsLostAsync(node, cancellationToken).ConfigureAwait(false);
-        await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
-        if (!_plan.Resource.PersistsRoles && Description is not null)
-        {
-            await Observer.PollAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        return _masterTracker.GetMasterToReplicate(node.Name);
     }
+
+    private void Greet(IRedisNodeResource node) => _ = _agents?.Client.GreetAsync(node.Name, _services.Lifetime.ApplicationStopping);
 }

@@ -15,10 +15,16 @@ internal sealed partial class TopologyController
     {
         var replica = node is null ? (RedisEndpoint?)null : _dashboard.GetEndpoint(node);
         await ThrowIfPartitionedAsync(cancellationToken).ConfigureAwait(false);
-        replica = await AvoidUnsavedAsync(replica, cancellationToken).ConfigureAwait(false);
-        if (node is null && _guard.GetAwaitedPrimaries(Description!).ToList() is [var awaited, ..])
+        if (_agents is not null)
         {
-            throw new RedisAdministrationException($"{_plan.Name} is {_guard.DescribeWait(awaited)}.");
+            return await RequestFailoverAsync(PromotionReason.Planned, node, _agents.Failover.FailOverAsync, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        replica = await AvoidUnsavedAsync(replica, cancellationToken).ConfigureAwait(false);
+        if (node is null && GetWait(Description!) is { } wait)
+        {
+            throw new RedisAdministrationException($"{_plan.Name} is {wait.Describe(_plan.Name)}.");
         }
 
         if (replica is { } chosen && _guard[chosen].IsReassigned)
@@ -41,23 +47,17 @@ internal sealed partial class TopologyController
     /// <exception cref="RedisException">The topology is a Raft group, or the promotion failed.</exception>
     public async Task<FailoverResult> ForceFailOverAsync(string? node, CancellationToken cancellationToken)
     {
-        var replica = node is null ? (RedisEndpoint?)null : GetDataNodeEndpoint(node);
-        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
-        var missing = _plan.Resource.NeedsOperator ? _guard.GetAwaitedPrimaries(observed) : _guard.GetMissingPrimaries(observed);
-        var candidates = missing.SelectMany(primary => _guard.GetReplicas(observed, primary)).ToList();
-        replica ??= candidates is [var best, ..] ? best
-            : _plan.Resource.NeedsOperator ? await AvoidUnsavedAsync(requested: null, cancellationToken).ConfigureAwait(false)
-            : null;
-        await (replica is { } requested ? ThrowIfUnsavedAsync(requested, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
-        if (_plan.Resource.NeedsOperator)
+        if (_agents is not null)
         {
-            return await ChangeMasterAsync<IReplicationAdministrator>(
-                PromotionReason.Forced,
-                replica,
-                administrator => administrator.ForceFailOverAsync(replica, cancellationToken),
-                cancellationToken).ConfigureAwait(false);
+            return await RequestFailoverAsync(PromotionReason.Forced, node, _agents.Failover.ForceAsync, cancellationToken)
+                .ConfigureAwait(false);
         }
 
+        var replica = node is null ? (RedisEndpoint?)null : GetDataNodeEndpoint(node);
+        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
+        var candidates = _guard.GetMissingPrimaries(observed).SelectMany(primary => _guard.GetReplicas(observed, primary)).ToList();
+        replica ??= candidates is [var best, ..] ? best : null;
+        await (replica is { } requested ? ThrowIfUnsavedAsync(requested, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
         return _guard.IsEnabled && replica is { } chosen && candidates.Contains(chosen)
             ? await ChangeMasterAsync<IRecoveryAdministrator>(
                 PromotionReason.Forced, chosen, administrator => administrator.PromoteAsync(chosen, cancellationToken), cancellationToken)
@@ -74,7 +74,7 @@ internal sealed partial class TopologyController
     public async Task DemoteAsync(string node, CancellationToken cancellationToken)
     {
         ThrowIfAutomatic();
-        var endpoint = GetDataNodeEndpoint(node);
+        _ = GetDataNodeEndpoint(node);
         if (Description?.Masters is [var master] && PartitionCheck.IsCut(Faults.GetFaults(node: null), node, GetName(master)))
         {
             throw new RedisAdministrationException(
@@ -82,8 +82,8 @@ internal sealed partial class TopologyController
         }
 
         ThrowIfRetired();
-        await ChangeAsync<IReplicationAdministrator>(
-            administrator => administrator.DemoteAsync(endpoint, cancellationToken), cancellationToken).ConfigureAwait(false);
+        await ChangeAsync<ITopologyAdministrator>(_ => _agents!.Failover.DemoteAsync(node, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private async Task<FailoverResult> ChangeMasterAsync<TAdministrator>(
@@ -110,7 +110,6 @@ internal sealed partial class TopologyController
         }
         finally
         {
-            _masterTracker.EndPromotion();
             var promoted = result is null ? null : GetName(result.NewMaster);
             Telemetry.Failovers.EndRequest(request, promoted, isLossless: result is { MayHaveLostWrites: false });
         }

@@ -25,10 +25,14 @@ internal sealed partial class TopologyController
     private readonly WriteGuard _writeGuard;
 
     /// <summary>Runs a command that stops a node gracefully. A primary first hands over its role, or prevents a failover.</summary>
-    /// <remarks>Without sentinels or a cluster, nothing replaces a stopped primary, so it keeps its role.</remarks>
     public async Task<ExecuteCommandResult> StopAsync(
         IRedisNodeResource node, Func<Task<ExecuteCommandResult>> stop, CancellationToken cancellationToken)
     {
+        if (_agents is not null && Description is not null)
+        {
+            await HandOverBeforeStopAsync(node.Name, cancellationToken).ConfigureAwait(false);
+        }
+
         if (!_guard.IsEnabled || Description is null)
         {
             return await StopUnguardedAsync(node, stop).ConfigureAwait(false);
@@ -38,9 +42,7 @@ internal sealed partial class TopologyController
         try
         {
             await PrepareStopAsync(GetEndpoint(node), cancellationToken).ConfigureAwait(false);
-            result = await stop().ConfigureAwait(false);
-            _masterTracker.RecordStop(node.Name);
-            return result;
+            return result = await stop().ConfigureAwait(false);
         }
         finally
         {
@@ -64,13 +66,13 @@ internal sealed partial class TopologyController
         await _stopLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!_plan.Resource.NeedsOperator && await IsPrimaryAsync(node, cancellationToken).ConfigureAwait(false))
+            if (await IsPrimaryAsync(node, cancellationToken).ConfigureAwait(false))
             {
                 await TryHandOverAsync(node, cancellationToken).ConfigureAwait(false);
             }
 
             await _guard.SetStoppingAsync(node, isStopping: true).ConfigureAwait(false);
-            if (!_plan.Resource.NeedsOperator && _guard[node].IsPrimary && Description!.Masters.Contains(node))
+            if (_guard[node].IsPrimary && Description!.Masters.Contains(node))
             {
                 await _guard.KeepPrimaryAsync(node).ConfigureAwait(false);
             }
@@ -96,11 +98,16 @@ internal sealed partial class TopologyController
             return;
         }
 
+        await TryFailOverAsync(primary, GetName(successor), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task TryFailOverAsync(RedisEndpoint primary, string? successor, CancellationToken cancellationToken)
+    {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(HandoverTimeout);
         try
         {
-            await FailOverAsync(GetName(successor), timeout.Token).ConfigureAwait(false);
+            await FailOverAsync(successor, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is RedisException or OperationCanceledException)
         {
@@ -167,31 +174,14 @@ internal sealed partial class TopologyController
         .Select(node => GetName(node.Endpoint))
         .FirstOrDefault(name => NodeStates.IsRunning(_services.GetState(name)?.State?.Text));
 
-    /// <summary>Logs each primary that the topology waits for, and replaces it when the AppHost's limit for that wait has passed.</summary>
+    /// <summary>Replaces each primary that a cluster waits for when the AppHost's limit for that wait has passed.</summary>
     private async Task WatchMissingPrimariesAsync(CancellationToken cancellationToken)
     {
-        bool HasExited(RedisEndpoint node) => NodeStates.HasExited(_services.GetState(GetName(node))?.State?.Text);
-
         Dictionary<RedisEndpoint, long> since = [];
-        List<RedisEndpoint> logged = [];
         while (_guard.IsEnabled)
         {
             var observed = await Observer.NextAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
-            var awaited = _guard.GetAwaitedPrimaries(observed).ToList();
-            foreach (var primary in awaited.Except(logged))
-            {
-                HostingLog.WaitingForPrimary(_logger, _plan.Name, ReplaceAddresses(_guard.DescribeWait(primary)));
-            }
-
-            // Without automatic failover, any primary that has exited can be replaced. One that is still running could accept writes.
-            logged = awaited;
-            var missing = _plan.Resource.NeedsOperator ? [.. _guard.GetMissingPrimaries(observed).Where(HasExited)] : awaited;
-            foreach (var primary in missing.Except(awaited).Except(since.Keys)
-                .Where(one => _plan.Resource.Settings.AvailabilityAfter is null && !_guard[one].IsStopping))
-            {
-                HostingLog.WaitingForOperator(_logger, _plan.Name, GetName(primary));
-            }
-
+            var missing = _guard.GetAwaitedPrimaries(observed).ToList();
             since = missing.ToDictionary(primary => primary, primary => since.GetValueOrDefault(primary, _time.GetTimestamp()));
             foreach (var primary in missing.Where(one => _time.GetElapsedTime(since[one]) > _plan.Resource.Settings.AvailabilityAfter))
             {
@@ -229,7 +219,7 @@ internal sealed partial class TopologyController
         {
             while (await Observer.PollNodeAsync(node, TopologyWatcher.Interval, cancellationToken).ConfigureAwait(false)
                     is { Response: NodeResponse.Replied, Info: var info }
-                && CopyState.IsRewriting(info) && _time.GetElapsedTime(start) < SaveTimeout)
+                && ObservedCopy.IsRewriting(info) && _time.GetElapsedTime(start) < SaveTimeout)
             {
                 await Task.Delay(SavePollInterval, _time, cancellationToken).ConfigureAwait(false);
             }

@@ -10,9 +10,6 @@ internal sealed partial class TopologyController
     /// <summary>Gets the logger that writes to the topology's console log.</summary>
     public ILogger Logger => _logger;
 
-    /// <inheritdoc cref="MasterTracker.Diverged"/>
-    public IReadOnlySet<string> Diverged => _masterTracker.Diverged;
-
     /// <summary>Waits until the topology is formed.</summary>
     public Task WaitUntilFormedAsync(CancellationToken cancellationToken) =>
         Description is null ? Observer.NextAsync(PollInterval, cancellationToken) : Task.CompletedTask;

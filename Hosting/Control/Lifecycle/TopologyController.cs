@@ -10,6 +10,7 @@ using RedisTopologies.Hosting.Control.Telemetry.Tracing;
 using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Network.Relay;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
@@ -34,7 +35,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
 
     private readonly TopologyPlan _plan;
     private readonly DashboardUpdater _dashboard;
-    private readonly MasterTracker _masterTracker;
+    private readonly StateRecorder _state;
     private readonly NodeConfigurator _configurator;
     private readonly SpecificationBuilder _specifications;
     private readonly AppHostServices _services;
@@ -62,20 +63,21 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time)
         {
             GetFaults = Faults.GetFaults,
-            GetAwaitedPrimaries = observed => _guard!.GetAwaitedPrimaries(observed),
+            GetWait = GetWait,
         };
-        _masterTracker = new MasterTracker(plan, _logger, _time);
-        _configurator = new NodeConfigurator(plan, _logger, _time);
-        _specifications = new SpecificationBuilder(plan, _configurator, _masterTracker);
-        Observer = new TopologyObserver(_specifications.GetDataNodes, now => _masterTracker.Record(now, _dashboard.Names), _time)
+        _state = new StateRecorder(plan, _logger);
+        _configurator = new NodeConfigurator(plan, _logger, _time) { Agents = plan.Resource.HasLocalAgents ? new(plan, _time) : null };
+        _specifications = new SpecificationBuilder(plan, _configurator);
+        Observer = new TopologyObserver(_specifications.GetDataNodes, now => _state.Record(now, _dashboard.Names), _time)
         {
             MasterQuery = plan.Resource.MasterQuery,
             Published = RecordSample,
         };
         _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
         _writeGuard = new WriteGuard(plan, Observer);
-        Observer.Inspect = InspectAsync;
-        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _masterTracker, services.Notifications, _logger, _time)
+        _agents = _configurator.Agents is { } client ? ConnectAgents(client) : null;
+        Observer.Inspect = _agents is null ? InspectAsync : _agents.Monitor.InspectAsync;
+        _watcher = new TopologyWatcher(plan, Observer, _dashboard, _state, services.Notifications, _logger, _time)
         {
             RepairSuspension = RepairSuspension,
             GetLastFailover = () => Telemetry.Failovers.LastDescription,
@@ -127,6 +129,11 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _stopLock.Dispose();
         await Telemetry.DisposeAsync().ConfigureAwait(false);
         await Observer.DisposeAsync().ConfigureAwait(false);
+        if (_agents is not null)
+        {
+            await _agents.Client.DisposeAsync().ConfigureAwait(false);
+        }
+
         _guard.Dispose();
         TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
         foreach (var directory in Directories)
@@ -186,13 +193,9 @@ internal sealed partial class TopologyController : IAsyncDisposable
         }
 
         _dashboard.SetEndpoints(_plan.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
-        if (_plan.SavedState is not null && !_plan.Resource.PersistsRoles)
+        if (_agents is not null)
         {
-            var running = _plan.IsPersistent
-                ? await UnattendedFailover.QueryAsync(_specifications, cancellationToken).ConfigureAwait(false)
-                : null;
-            _masterTracker.RecordMasterAtStart(
-                running is { } endpoint ? _dashboard.Names.GetValueOrDefault(endpoint) : UnattendedFailover.ReadSentinelFiles(_plan));
+            _state.EarlierRoles = await EarlierRoles.ReadAsync(_plan, _specifications, GetName, cancellationToken).ConfigureAwait(false);
         }
 
         var (eventing, services) = (initialized.Eventing, initialized.Services);
@@ -213,7 +216,13 @@ internal sealed partial class TopologyController : IAsyncDisposable
             await ShowWaitAsync("waiting for the nodes").ConfigureAwait(false);
             await eventing.PublishAsync(new BeforeResourceStartedEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
             await VolumeCheck.RunAsync(_plan, ShowWaitAsync, _time, cancellationToken).ConfigureAwait(false);
-            _masterTracker.Save();
+            if (_agents is not null && _plan.Decision.IsContainer)
+            {
+                await ShowWaitAsync($"copying the .NET runtime from {_plan.Resource.GetRuntimeImage()}").ConfigureAwait(false);
+                await LocalAgent.CopyRuntimeAsync(_plan.Resource.GetRuntimeImage(), cancellationToken).ConfigureAwait(false);
+            }
+
+            _state.Save();
         }
 
         Task ShowWaitAsync(string reason) => _dashboard.SetStateAsync(KnownResourceStates.Waiting, reason);
@@ -225,11 +234,13 @@ internal sealed partial class TopologyController : IAsyncDisposable
         var start = _time.GetUtcNow();
         Observer.Start(await _specifications.BuildAsync(cancellationToken).ConfigureAwait(false));
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
-        var forming = await new TopologyFormation(_plan, Observer, _dashboard, _services.Notifications, restarts, _logger, _time)
-            .RunAsync(cancellationToken).ConfigureAwait(false);
+        var forming = await new TopologyFormation(_plan, _dashboard, _services.Notifications, restarts, _logger, _time)
+            .RunAsync(_agents is null ? Form : WaitForAgentsAsync, cancellationToken).ConfigureAwait(false);
         _configurator.IsFormed = true;
         await WaitUntilSavedAsync(_specifications.GetDataNodes().Select(node => node.Endpoint), cancellationToken).ConfigureAwait(false);
         return [new("starting the nodes", start, forming), new("assigning the roles and synchronizing", forming, _time.GetUtcNow())];
+
+        Task Form(CancellationToken attempt) => Observer.Administrator.FormAsync(attempt);
     }
 
     private Task WatchAsync(InitializeResourceEvent initialized, TraceSpan[] formation, CancellationToken cancellationToken)
@@ -238,6 +249,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
             .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
         return Task.WhenAll(
             WatchMissingPrimariesAsync(cancellationToken),
+            LogWaitsAsync(cancellationToken),
             _watcher.RunAsync(cancellationToken),
             Telemetry.RunAsync(Observer, GetName, formation, cancellationToken));
     }

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using RedisLib;
-using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Planning;
 
@@ -10,7 +9,6 @@ namespace RedisTopologies.Hosting.Control.Lifecycle;
 /// <summary>Forms a topology from its nodes, retrying indefinitely if nodes are slow to start or exit during formation.</summary>
 internal sealed class TopologyFormation(
     TopologyPlan plan,
-    TopologyObserver observer,
     DashboardUpdater dashboard,
     ResourceNotificationService notifications,
     PersistentRestarts restarts,
@@ -36,8 +34,10 @@ internal sealed class TopologyFormation(
     /// <summary>
     /// Waits until the topology is formed. Errors are shown in the dashboard, and formation is retried until the user fixes them.
     /// </summary>
+    /// <param name="form">Makes one attempt.</param>
+    /// <param name="cancellationToken">A token to cancel the wait.</param>
     /// <returns>The time at which the successful attempt began.</returns>
-    public async Task<DateTimeOffset> RunAsync(CancellationToken cancellationToken)
+    public async Task<DateTimeOffset> RunAsync(Func<CancellationToken, Task> form, CancellationToken cancellationToken)
     {
         var lastError = string.Empty;
         while (true)
@@ -49,7 +49,7 @@ internal sealed class TopologyFormation(
                 await dashboard.SetStateAsync(FormingState, "forming").ConfigureAwait(false);
                 var start = time.GetUtcNow();
                 await CheckAnnouncedAddressAsync(cancellationToken).ConfigureAwait(false);
-                if (await TryFormAsync(cancellationToken).ConfigureAwait(false))
+                if (await TryFormAsync(form, cancellationToken).ConfigureAwait(false))
                 {
                     HostingLog.Formed(logger, plan.Name, (time.GetUtcNow() - start).TotalSeconds);
                     return start;
@@ -74,10 +74,10 @@ internal sealed class TopologyFormation(
     /// Attempts to form the topology. Returns true on success, or false as soon as a node exits, because formation can't complete without
     /// that node.
     /// </summary>
-    private async Task<bool> TryFormAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryFormAsync(Func<CancellationToken, Task> form, CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var forming = observer.Administrator.FormAsync(attempt.Token);
+        var forming = form(attempt.Token);
         var exited = NodeStates.WaitForAnyExitAsync(notifications, plan, attempt.Token);
         var isFormed = await Task.WhenAny(forming, exited).ConfigureAwait(false) == forming;
         await attempt.CancelAsync().ConfigureAwait(false);

@@ -13,7 +13,7 @@ internal sealed class TopologyWatcher(
     TopologyPlan plan,
     TopologyObserver observer,
     DashboardUpdater dashboard,
-    MasterTracker masterTracker,
+    StateRecorder state,
     ResourceNotificationService notifications,
     ILogger logger,
     TimeProvider time) : IDisposable
@@ -39,10 +39,7 @@ internal sealed class TopologyWatcher(
     public Func<string?> GetLastFailover { get; init; } = () => null;
 
     /// <summary>Monitors the topology until the token is canceled.</summary>
-    /// <remarks>
-    /// Polling continues during a failover or repair so that a new master is saved immediately. If the AppHost exited before saving the new
-    /// master, the next run would start from the former master and discard the newer writes.
-    /// </remarks>
+    /// <remarks>Polling continues during a failover or repair.</remarks>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
@@ -107,7 +104,7 @@ internal sealed class TopologyWatcher(
         {
             // Use the latest observation, because a newer one may have been made while waiting for the lock.
             var now = observer.Description!;
-            masterTracker.Save();
+            state.Save();
             LogChanges(now);
             await dashboard.ShowAsync(now, observer.Statistics, GetLastFailover()).ConfigureAwait(false);
             if (await NodeStates.HaveAllExitedAsync(notifications, plan, now, cancellationToken).ConfigureAwait(false))
@@ -192,9 +189,7 @@ internal sealed class TopologyWatcher(
         }
         catch (RedisException exception)
         {
-            // A repair never discards the data of a second master. The node's problem names the command that does.
-            var second = plan.Resource.NeedsOperator ? SecondMasters.Find(observer.Description!).FirstOrDefault() : null;
-            LogRepairFailure(second?.Problem ?? NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names));
+            LogRepairFailure(NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names));
         }
         catch (OperationCanceledException) when (suspended.IsCancellationRequested)
         {

@@ -9,9 +9,9 @@ using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
-/// <summary>Keeps a node that starts as a primary from accepting writes until that role is confirmed.</summary>
+/// <summary>Keeps a cluster node that starts as a primary from accepting writes until that role is confirmed.</summary>
 /// <remarks>
-/// When the AppHost starts with saved data, a node can start as a primary that has been replaced. A Sentinel or Cluster primary can also
+/// When the AppHost starts with saved data, a node can start as a primary that has been replaced. A primary can also
 /// restart during or after a failover. These nodes start with an unreachable <c>min-replicas-to-write</c> value, and the guard later
 /// restores the configured value.
 /// </remarks>
@@ -36,7 +36,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     /// <param name="plan">The plan of the topology.</param>
     /// <param name="isFormed">Whether the topology has been formed.</param>
     public static IEnumerable<KeyValuePair<string, string>> GetClosingLines(TopologyPlan plan, bool isFormed) =>
-        (isFormed ? !plan.Resource.NeedsOperator : plan.SavedState is not null)
+        isFormed || plan.SavedState is not null
             ? GetSettings(plan).Select(setting => KeyValuePair.Create(setting.Name, setting.Closed))
             : [];
 
@@ -59,12 +59,10 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             }
             else if (observed.Masters.Contains(node.Endpoint))
             {
-                var voters = plan.Resource.PersistsRoles ? "primaries" : "sentinels";
-                var condition = plan.Resource.NeedsOperator ? "it's the only primary" : $"a majority of the {voters} confirm its role";
                 observed = observed with
                 {
                     Health = TopologyHealth.Unhealthy,
-                    Problems = [.. observed.Problems, $"{node.Endpoint}: rejects writes until {condition}"],
+                    Problems = [.. observed.Problems, $"{node.Endpoint}: rejects writes until a majority of primaries confirm its role"],
                 };
             }
         }
@@ -75,7 +73,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     /// <summary>Determines whether a topology's nodes can start with writes disabled. They must allow <c>CONFIG SET</c>.</summary>
     /// <remarks>Persistent containers are excluded because they can start without an AppHost.</remarks>
     private static bool IsEnabled(TopologyPlan plan) =>
-        (plan.Resource.NeedsOperator || plan.Resource.FailureDetectionTime is not null) && !plan.IsPersistent
+        plan.Resource is { FailureDetectionTime: not null, HasLocalAgents: false } && !plan.IsPersistent
         && NodeSwitch.CanStartClosed(plan.Resource.Settings);
 
     private static NodeSwitch[] GetSettings(TopologyPlan plan) => !IsEnabled(plan) ? [] :
@@ -97,7 +95,7 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
                 return true;
             }
 
-            if (node.Role == NodeRole.Master && !await IsConfirmedAsync(node.Endpoint, observed).ConfigureAwait(false))
+            if (node.Role == NodeRole.Master && !await IsShardOwnerAsync(node.Endpoint, observed).ConfigureAwait(false))
             {
                 return false;
             }
@@ -114,9 +112,6 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
             return false;
         }
     }
-
-    private Task<bool> IsConfirmedAsync(RedisEndpoint primary, TopologyDescription observed) =>
-        plan.Resource.PersistsRoles ? IsShardOwnerAsync(primary, observed) : IsOnlyPrimaryAsync(primary, observed);
 
     /// <summary>Returns whether a cluster primary has no slots, or the other primaries confirm that it owns them.</summary>
     /// <remarks>Redis itself accepts writes two seconds after it starts, even if it hasn't reached any other node yet.</remarks>
@@ -137,22 +132,5 @@ internal sealed class WriteGuard(TopologyPlan plan, TopologyObserver observer)
     {
         var reply = await observer.Administrator.GetConnection(node).ExecuteAsync(ClusterNodesReply.Command).ConfigureAwait(false);
         return [.. ClusterNodesReply.Parse(reply.AsString(), node).Where(known => known.Slots.Count > 0)];
-    }
-
-    /// <summary>Returns whether a node is the only primary. Any sentinels must be idle, and a majority must report it healthy.</summary>
-    private async Task<bool> IsOnlyPrimaryAsync(RedisEndpoint primary, TopologyDescription observed)
-    {
-        if (observed.Nodes.Count(node => node.Role == NodeRole.Master) > 1)
-        {
-            return false;
-        }
-
-        var replies = await Task.WhenAll(observed.Nodes.Where(node => node.Role == NodeRole.Sentinel).Select(async sentinel =>
-            await observer.Administrator.GetConnection(sentinel.Endpoint)
-                .SendAsync(RedisCommand.Create("SENTINEL", "MASTER", plan.Resource.ServiceName!)).ConfigureAwait(false)))
-            .ConfigureAwait(false);
-        var views = replies.Where(reply => !reply.IsError).Select(ReplyFields.ParseMap).ToList();
-        return views.TrueForAll(view => view["port"] == $"{primary.Port}" && !view["flags"].Contains("failover", StringComparison.Ordinal))
-            && (plan.Shape.Sentinels == 0 || views.Count(view => view["flags"] == "master") > plan.Shape.Sentinels / 2);
     }
 }

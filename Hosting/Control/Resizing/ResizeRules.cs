@@ -1,5 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Control.Agents;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Files;
 
@@ -17,9 +18,6 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
     private readonly string[] _members = [.. plan.DataMembers];
 
     private int Shards => observed.Masters.Count;
-
-    /// <summary>Gets the nodes that were last seen as a second master, which may have writes that no other node has.</summary>
-    public IReadOnlySet<string> Diverged { get; init; } = new HashSet<string>(StringComparer.Ordinal);
 
     public PendingResize AddReplica() => GetAdditionError() is { } error
         ? throw new DistributedApplicationException($"A replica can't be added to {plan.Name} because {error}.")
@@ -96,11 +94,14 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
             return "a slot move is unfinished, and the node may have the only copy of some keys. Run 'rebalance' first";
         }
 
+        if (Describe(node)?.Problem?.EndsWith(AgentHealth.DemoteRemedy, StringComparison.Ordinal) == true)
+        {
+            return "it's a second primary, and may have writes that no other node has. Run 'demote' on it first";
+        }
+
         if (GetMaster(node) is not { } master)
         {
-            return plan.Resource.NeedsOperator && (Describe(node)?.Role == NodeRole.Master || Diverged.Contains(node))
-                ? "it's a second primary, and may have writes that no other node has. Start it if it's stopped, and run 'demote' on it"
-                : null;
+            return null;
         }
 
         // One of the remaining nodes is, or becomes, the master.

@@ -119,9 +119,15 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         // Removed nodes must not keep running or stay in the other nodes' lists, so these steps can't be canceled.
         await StopNodesAsync().ConfigureAwait(false);
         BeginStep("updating the node lists");
-        await controller.ChangeAsync<IResizableAdministrator>(
-            administrator => administrator.RefreshMembershipAsync(CancellationToken.None), CancellationToken.None).ConfigureAwait(false);
+        await RefreshMembershipAsync(CancellationToken.None).ConfigureAwait(false);
     }
+
+    /// <summary>Updates the nodes' lists of each other. Agents do that by themselves.</summary>
+    private Task RefreshMembershipAsync(CancellationToken cancellationToken) => controller.ChangeAsync<IResizableAdministrator>(
+        administrator => plan.Resource.HasLocalAgents
+            ? controller.WaitForSentinelsAsync(cancellationToken)
+            : administrator.RefreshMembershipAsync(cancellationToken),
+        cancellationToken);
 
     private async Task StartNodesAsync(CancellationToken cancellationToken)
     {
@@ -191,8 +197,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
             .ConfigureAwait(false);
 
         // Sentinels can promote a new replica only after they have discovered it.
-        await controller.ChangeAsync<IResizableAdministrator>(
-            administrator => administrator.RefreshMembershipAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        await RefreshMembershipAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Fails over each master that is leaving. A Raft group transfers leadership as part of the removal instead.</summary>

@@ -92,7 +92,7 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
             : observed.Health == TopologyHealth.Unhealthy ? $"it's unhealthy ({observed.ProblemText}). Start or heal its nodes first"
             : null;
         return error is null
-            ? new ResizeRules(plan, observed, controller.GetEndpoint) { Diverged = controller.Diverged }
+            ? new ResizeRules(plan, observed, controller.GetEndpoint)
             : throw new DistributedApplicationException($"{plan.Name} can't be resized because {error}.");
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RedisLib;
 using RedisLib.Administration;
+using RedisTopologies.Hosting.Model;
 
 namespace RedisTopologies.Hosting.Control.Status;
 
@@ -53,6 +54,7 @@ internal static partial class NodeStatus
     public static ResourcePropertySnapshot CreateProperty(string name, string value)
     {
         var words = name[PropertyPrefix.Length..].Replace('-', ' ');
+        words = words == RoleNames.Default.Master ? RoleNames.Default.Primary : words;
         return new(name, value)
         {
             DisplayName = char.ToUpperInvariant(words[0]) + words[1..],
@@ -65,9 +67,10 @@ internal static partial class NodeStatus
     public static IReadOnlyDictionary<string, string> GetProperties(
         RedisTopologyResource topology, NodeDescription node, InjectedFaults faults, IReadOnlyDictionary<RedisEndpoint, string> names)
     {
+        var role = GetRoleText(topology, node, faults);
         var properties = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
-            [RoleProperty] = GetRoleText(topology, node, faults),
+            [RoleProperty] = role == topology.RoleNames.Primary ? topology.RoleNames.Master : role,
         };
         if (node.MasterEndpoint is { } master && node.Role != NodeRole.Master)
         {
@@ -92,11 +95,11 @@ internal static partial class NodeStatus
         return properties;
     }
 
-    /// <summary>Returns the display text for a node's URL, such as <c>master 127.0.0.1:6379</c>.</summary>
+    /// <summary>Returns the display text for a node's URL, such as <c>primary 127.0.0.1:6379</c>.</summary>
     public static string GetLinkText(RedisTopologyResource topology, NodeDescription node, InjectedFaults faults) =>
         $"{GetRoleText(topology, node, faults)} {node.Endpoint}";
 
-    /// <summary>Returns a one-line summary of the topology, such as <c>3 of 3 up, master sentinel-2</c>.</summary>
+    /// <summary>Returns a one-line summary of the topology, such as <c>3 of 3 up, primary sentinel-2</c>.</summary>
     public static string GetSummary(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names, bool isRetired)
     {
@@ -105,15 +108,15 @@ internal static partial class NodeStatus
             + topology.GetSummarySuffix(description);
     }
 
-    /// <summary>Returns text that lists the current masters, such as <c>master sentinel-2</c>.</summary>
+    /// <summary>Returns text that lists the current masters, such as <c>primary sentinel-2</c>.</summary>
     public static string FormatMasters(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names, bool isRetired)
         => description.Masters.Select(master => GetName(master, names)).ToArray() switch
         {
             [] when isRetired => "retired by a migration",
-            [] => $"no {topology.RoleNames.Master}",
-            [var only] => $"{topology.RoleNames.Master} {only}",
-            var several => $"{topology.RoleNames.Master}s {string.Join(", ", several)}",
+            [] => $"no {topology.RoleNames.Primary}",
+            [var only] => $"{topology.RoleNames.Primary} {only}",
+            var several => $"primaries {string.Join(", ", several)}",
         };
 
     public static IReadOnlySet<RedisEndpoint> GetUnresponsiveNodes(TopologyDescription description) =>
@@ -129,13 +132,17 @@ internal static partial class NodeStatus
     /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
     /// repair and dependent apps can start.
     /// </summary>
-    public static TopologyDescription AsRetired(
-        TopologyDescription observed) => NodeStatus.GetUnresponsiveNodes(observed).Count > 0 ? observed : observed with
-    {
-        Health = TopologyHealth.Healthy,
-        Problems = [],
-        Nodes = [.. observed.Nodes.Select(node => node with { Problem = null })],
-    };
+    /// <remarks>After a restart, it takes a moment until one of the nodes follows an address outside the topology again.</remarks>
+    public static TopologyDescription AsRetired(TopologyDescription observed) =>
+        GetUnresponsiveNodes(observed).Count > 0
+        || !observed.Nodes.Any(node => node.MasterEndpoint is { } master && observed.Nodes.All(other => other.Endpoint != master))
+            ? observed
+            : observed with
+            {
+                Health = TopologyHealth.Healthy,
+                Problems = [],
+                Nodes = [.. observed.Nodes.Select(node => node with { Problem = null })],
+            };
 
     /// <summary>Replaces node addresses with resource names in error messages.</summary>
     public static TopologyDescription ReplaceAddresses(TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names) =>

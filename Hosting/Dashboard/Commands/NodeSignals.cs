@@ -16,7 +16,7 @@ internal enum NodeSignal
     Resume,
 }
 
-/// <summary>Kills, pauses and resumes the process or container of a node.</summary>
+/// <summary>Kills, pauses and resumes the container of a node or all of its processes, as a failure of its machine would.</summary>
 internal static class NodeSignals
 {
     /// <summary>The timeout for a container engine command such as <c>docker kill</c>.</summary>
@@ -44,7 +44,7 @@ internal static class NodeSignals
 
         var start = topology.Services.Time.GetUtcNow();
         var error = node is RedisNodeContainerResource
-            ? await Task.Run(() => SendToContainer(id, signal)).ConfigureAwait(false)
+            ? await Task.Run(() => SendToContainer(id, signal, topology.Resource.HasLocalAgents)).ConfigureAwait(false)
             : SendToProcess(int.Parse(id, CultureInfo.InvariantCulture), signal);
         if (error is null && signal != NodeSignal.Resume)
         {
@@ -54,15 +54,17 @@ internal static class NodeSignals
         return error is null ? null : $"{node.Name}: {error}";
     }
 
-    private static string? SendToContainer(string id, NodeSignal signal)
+    private static string? SendToContainer(string id, NodeSignal signal, bool hasAgent)
     {
         var engine = Machine.ContainerRuntime.Command;
         var verb = signal switch { NodeSignal.Kill => "kill", NodeSignal.Pause => "pause", _ => "unpause" };
         var result = ProcessRunner.Run(CommandTimeout, engine, verb, id);
 
-        // Freezing a container requires control groups, which a rootless engine may not have. Suspend the server itself in that case.
-        if (!result.Succeeded && signal != NodeSignal.Kill
-            && ProcessRunner.Run(CommandTimeout, engine, "kill", "--signal", signal == NodeSignal.Pause ? "STOP" : "CONT", id).Succeeded)
+        // Freezing a container requires control groups, which a rootless engine may not have. Suspend its processes in that case.
+        // Only the engine can signal the first process, which is the server unless the node has an agent.
+        var name = signal == NodeSignal.Pause ? "STOP" : "CONT";
+        string[] fallback = hasAgent ? ["exec", id, "sh", "-c", $"kill -{name} -1"] : ["kill", "--signal", name, id];
+        if (!result.Succeeded && signal != NodeSignal.Kill && ProcessRunner.Run(CommandTimeout, engine, fallback).Succeeded)
         {
             return null;
         }
@@ -87,13 +89,38 @@ internal static class NodeSignals
         };
         try
         {
+            // Suspend the agent before a kill, so that it neither restarts the server nor exits before the server does.
+            var descendants = ProcessTree.WithDescendants($"{id}", ProcessTree.ListChildren()).Skip(1).ToList();
             using var process = Process.GetProcessById(id);
-            send(process);
+            if (signal != NodeSignal.Resume)
+            {
+                ProcessControl.Pause(process);
+            }
+
+            descendants.ForEach(descendant => SendToDescendant(int.Parse(descendant, CultureInfo.InvariantCulture), send));
+            if (signal != NodeSignal.Pause)
+            {
+                send(process);
+            }
+
             return null;
         }
         catch (Exception failure) when (failure is Win32Exception or ArgumentException or InvalidOperationException)
         {
             return $"failed to signal process {id} ({failure.Message}). If the node has exited, start it again.";
+        }
+    }
+
+    private static void SendToDescendant(int id, Action<Process> send)
+    {
+        try
+        {
+            using var process = Process.GetProcessById(id);
+            send(process);
+        }
+        catch (Exception failure) when (failure is Win32Exception or ArgumentException or InvalidOperationException)
+        {
+            // The process has exited, as a server's child does when it has saved the data.
         }
     }
 }

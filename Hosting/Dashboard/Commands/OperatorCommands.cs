@@ -1,7 +1,7 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control;
-using RedisTopologies.Hosting.Control.Lifecycle;
+using RedisTopologies.Hosting.Control.Agents;
 using RedisTopologies.Hosting.Control.Status;
 
 namespace RedisTopologies.Hosting.Dashboard.Commands;
@@ -28,7 +28,7 @@ internal static class OperatorCommands
                 ? "Promotes a replica without involving the primary. Use it when the primary is partitioned or isn't responding."
                 : "Promotes a replica in place of a primary that is down, even if the replica may be outdated.",
             ConfirmationMessage = $"Force a failover of {topology.Name}? Writes that haven't reached the promoted replica will be lost"
-                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old primary accepts until you demote it." : ".")
+                + (topology.Resource.NeedsOperator ? ", and so will all writes that the old primary accepts from now on." : ".")
                 + " Deleted keys can reappear.",
             IconName = "Warning",
             Arguments = [NodeArgument.Create(topology.Plan, "Replica to promote", BestReplica, loading)],
@@ -77,7 +77,8 @@ internal static class OperatorCommands
     }
 
     private static bool IsSecondMaster(CustomResourceSnapshot snapshot) =>
-        NodeCommands.GetProperty(snapshot, NodeStatus.ProblemProperty)?.EndsWith(SecondMasters.Remedy, StringComparison.Ordinal) == true;
+        NodeCommands.GetProperty(snapshot, NodeStatus.ProblemProperty) is { } problem
+        && problem.EndsWith(AgentHealth.DemoteRemedy, StringComparison.Ordinal);
 
     private static async Task<ExecuteCommandResult> ForceFailOverAsync(ExecuteCommandContext context, RunningTopology topology)
     {
@@ -87,9 +88,11 @@ internal static class OperatorCommands
         {
             var result = await controller.ForceFailOverAsync(node, context.CancellationToken).ConfigureAwait(false);
             var (before, now) = (controller.GetName(result.OldMaster), controller.GetName(result.NewMaster));
-            var message = $"{now} is now the primary. It doesn't have the writes that {before} hadn't replicated."
+            var message = !result.MayHaveLostWrites
+                ? $"{now} is now the primary. No writes were lost, because {before} was reachable and handed over its role."
+                : $"{now} is now the primary. It doesn't have the writes that {before} hadn't replicated."
                 + (topology.Resource.NeedsOperator
-                    ? $" If {before} is still running, it accepts writes as a second primary until you run '{Demote}' on it."
+                    ? $" If {before} is still running, it stays a second primary until you run '{Demote}' on it."
                     : string.Empty);
 
             // Also return the message as the command's result data, because the Aspire CLI doesn't print success messages.

@@ -27,7 +27,7 @@ internal class LiveProfile
         var info = snapshot.Info;
         var statistics = NodeStatistics.Read(info);
         var roles = node.Topology.RoleNames;
-        return new NodeReport(snapshot.IsMaster ? roles.Master : roles.Replica, snapshot.IsMaster, $"offset {Format(statistics.Offset)}")
+        return new NodeReport(snapshot.IsMaster ? roles.Primary : roles.Replica, snapshot.IsMaster, $"offset {Format(statistics.Offset)}")
         {
             Follows = statistics.Master is { } master ? getName(master) : null,
             IsLinkUp = info.GetValueOrDefault("master_link_status") == "up",

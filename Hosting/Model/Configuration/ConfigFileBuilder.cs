@@ -21,6 +21,10 @@ internal sealed class ConfigFileBuilder(string comment)
     /// </summary>
     public ConfigFileBuilder AddText(string key, string? value) => value is null ? this : Add(key, Quote(value));
 
+    /// <summary>Returns the lines of a file's text, without the comments.</summary>
+    public static IEnumerable<string> GetLines(string text) =>
+        text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.StartsWith('#'));
+
     public override string ToString() => _text.ToString();
 
     public static string Quote(string value)

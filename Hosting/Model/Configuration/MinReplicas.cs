@@ -24,6 +24,6 @@ internal static class MinReplicas
         : available == 0
             ? "the topology has no asynchronous replicas. A single server has no replicas, and a Raft group already stores every write on "
                 + "a majority of its nodes. Remove the setting"
-            : $"{required} replicas are required, but each master has only {available}, so every write would be rejected. Require fewer "
+            : $"{required} replicas are required, but each primary has only {available}, so every write would be rejected. Require fewer "
                 + "replicas, or add more";
 }

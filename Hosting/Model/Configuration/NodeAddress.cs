@@ -9,8 +9,11 @@ namespace RedisTopologies.Hosting.Model.Configuration;
 /// <param name="PlaintextPort">The non-TLS port of a node that has both a TLS and a non-TLS port; otherwise, 0.</param>
 internal readonly record struct NodeAddress(string Host, int Port, int BusPort = 0, int PlaintextPort = 0)
 {
+    /// <summary>Gets the port of a local node's agent, or 0 if it has none.</summary>
+    public int AgentPort { get; init; }
+
     public RedisEndpoint Endpoint => new(Host, Port);
 
     /// <summary>Gets the ports that the node uses.</summary>
-    public IEnumerable<int> Ports => new[] { Port, BusPort, PlaintextPort }.Where(port => port != 0);
+    public IEnumerable<int> Ports => new[] { Port, BusPort, PlaintextPort, AgentPort }.Where(port => port != 0);
 }

@@ -60,9 +60,6 @@ internal sealed record NodeConfiguration
     /// </summary>
     public int RemovalCount { get; init; }
 
-    /// <summary>Gets the address of the master to replicate at startup, or null if the node doesn't start as a replica.</summary>
-    public NodeAddress? Master { get; init; }
-
     /// <summary>Gets the interval at which the server saves snapshots, or null if periodic snapshots are disabled.</summary>
     public SnapshotInterval? Snapshots { get; init; }
 
@@ -155,16 +152,6 @@ internal sealed record NodeConfiguration
         .Add("replica-serve-stale-data", "yes")
         // By default, a master waits five seconds for more replicas before it starts a full resynchronization.
         .Add("repl-diskless-sync-delay", "0");
-
-    /// <summary>
-    /// Adds the address that the server announces to its master and to sentinels, and the <c>replicaof</c> setting if the node starts as a
-    /// replica.
-    /// </summary>
-    public ConfigFileBuilder AddRole(ConfigFileBuilder text)
-    {
-        text.Add("replica-announce-ip", AnnouncedHost).Add("replica-announce-port", Address.Port);
-        return Master is { } master ? text.Add("replicaof", $"{master.Host} {master.Port}") : text;
-    }
 
     private ConfigFileBuilder AddPorts(ConfigFileBuilder text) =>
         TlsDirectory is null ? text.Add("port", DirectAddress.Port) : TlsFiles.AddTo(text, DirectAddress, TlsDirectory, ReplicatesWithTls);

@@ -15,8 +15,12 @@ internal sealed record NodePorts(int Port, int? BusPort)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TlsPort { get; init; }
 
+    /// <summary>Gets the port of a local node's agent, or null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? AgentPort { get; init; }
+
     [JsonIgnore]
-    public IReadOnlyList<int> All => [.. new[] { Port, BusPort, TlsPort }.OfType<int>()];
+    public IReadOnlyList<int> All => [.. new[] { Port, BusPort, TlsPort, AgentPort }.OfType<int>()];
 
     /// <summary>Gets a value indicating whether all ports are in the valid range of 1 to 65535.</summary>
     [JsonIgnore]

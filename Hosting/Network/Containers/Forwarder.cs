@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 
@@ -34,24 +33,10 @@ internal static class Forwarder
     ];
 
     /// <summary>Writes an embedded executable to a file, and returns the path. Aspire can copy binary content only from a file.</summary>
-    /// <remarks>The path depends only on the content, because Aspire recreates a persistent container when the path changes.</remarks>
     /// <param name="isArm">Whether the engine runs on Arm64. An executable for the engine's processor also runs in emulated images.</param>
     internal static string Extract(bool isArm)
     {
-        using var resource = typeof(Forwarder).Assembly.GetManifestResourceStream($"{ExecutableName}-{(isArm ? "arm64" : "x64")}")!;
-        var bytes = new byte[resource.Length];
-        resource.ReadExactly(bytes);
-        var directory = UserState.Find(ExecutableName);
-        var path = Path.Combine(directory, Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8));
-        if (!File.Exists(path) || !File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes))
-        {
-            // Rename a complete file, because another AppHost can read the path at any time.
-            PrivateFiles.CreateDirectory(directory);
-            var temporary = Path.Combine(directory, Path.GetRandomFileName());
-            File.WriteAllBytes(temporary, bytes);
-            File.Move(temporary, path, overwrite: true);
-        }
-
-        return path;
+        var file = $"{ExecutableName}-{(isArm ? "arm64" : "x64")}";
+        return Path.Combine(EmbeddedProgram.Extract(ExecutableName, file), file);
     }
 }

@@ -19,7 +19,7 @@ internal sealed record ForwarderRoutes(IReadOnlyList<Route> Routes, TunnelAddres
         var routes =
             from peer in plan.Nodes
             where tunnel is not null || peer != node
-            from port in plan.GetAnnouncedPorts(peer).Values
+            from port in plan.GetAnnouncedPorts(peer).Values.Concat(new[] { plan.GetPorts(peer.Name).AgentPort }.OfType<int>())
             select new Route(plan.AnnounceAddress, port, tunnel is null ? Absolute(plan.GetNodeHost(peer.Name)) : null);
         return new([.. routes], tunnel);
     }

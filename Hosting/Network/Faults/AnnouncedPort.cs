@@ -46,6 +46,12 @@ internal sealed class AnnouncedPort : IDisposable
     /// <summary>Gets a value indicating whether this is the cluster bus port or the Raft port.</summary>
     public required bool IsBus { get; init; }
 
+    /// <summary>Gets a value indicating whether this is the port of the node's agent.</summary>
+    public bool IsAgent { get; init; }
+
+    /// <summary>Gets a value indicating whether only other nodes connect to this port.</summary>
+    public bool IsForPeers => IsBus || IsAgent;
+
     /// <summary>Gets a value indicating whether this is a client port that uses TLS.</summary>
     public required bool IsTls { get; init; }
 

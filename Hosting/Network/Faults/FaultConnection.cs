@@ -35,7 +35,7 @@ internal sealed class FaultConnection : IDisposable
     /// <summary>Gets the connection that the caller opened, which differs if it passes through another relay first.</summary>
     public required RelayConnection Origin { get; init; }
 
-    public bool IsClient => Requests is { From: null } && !Port.IsBus;
+    public bool IsClient => Requests is { From: null } && !Port.IsForPeers;
 
     public bool IsRefused => IsClient && Array.Exists(_onRequests, active => active.Fault is ClientFault.Refusal);
 

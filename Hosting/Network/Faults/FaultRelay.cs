@@ -30,8 +30,9 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     /// <summary>Gets the number of bytes that are held back or delayed in the relay.</summary>
     public long QueuedBytes => GetConnections().Sum(one => (long)one.Connection.Requests.QueuedBytes + one.Connection.Replies.QueuedBytes);
 
-    /// <summary>Gets the links of the connections whose callers have been identified.</summary>
-    public IReadOnlyList<Link> Links => [.. GetConnections().Select(connection => connection.Requests).OfType<Link>()];
+    /// <summary>Gets the links of the connections to servers whose callers have been identified.</summary>
+    public IReadOnlyList<Link> Links =>
+        [.. GetConnections().Where(connection => !connection.Port.IsAgent).Select(connection => connection.Requests).OfType<Link>()];
 
     /// <summary>Gets the means to open a TLS session to a client port, or null if the nodes don't use TLS.</summary>
     public TlsTerminator? Tls => plan.Tls is null ? null : _tls.Value;
@@ -55,6 +56,7 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
                 Node = node,
                 Target = new RedisEndpoint(direct.Host, pair.Second),
                 IsBus = pair.First == announced.BusPort,
+                IsAgent = pair.First == announced.AgentPort,
                 IsTls = pair.First == announced.Port && plan.Tls is not null,
             }).ToLookup(IResource (port) => port.Node);
         _ports = ports;
@@ -102,7 +104,7 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
             static bool ClosesPorts(ActiveFault active) => active.Fault is ClientFault.Refusal { ClosesPorts: true };
             if (faults.Any(ClosesPorts) is var isRefusing && isRefusing != _faults.Any(ClosesPorts))
             {
-                _ports!.SelectMany(node => node).Where(port => !port.IsBus).ToList().ForEach(port => port.SetRefusing(isRefusing));
+                _ports!.SelectMany(node => node).Where(port => !port.IsForPeers).ToList().ForEach(port => port.SetRefusing(isRefusing));
             }
 
             var injected = faults.Except(_faults).Select(active => active.Fault).ToList();
@@ -132,12 +134,12 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     /// <summary>Closes the observed connections, and forwards new ones to the nodes again.</summary>
     public void EndObservation() => SetObserver(observer: null);
 
-    /// <summary>Resets the identified connections to and from a node, and returns their number.</summary>
+    /// <summary>Resets the identified connections to and from a node, and returns how many were to servers.</summary>
     public int Reset(string node)
     {
         var connections = Array.FindAll(GetConnections(), connection => connection.Requests?.Touches(node) == true);
         Array.ForEach(connections, connection => connection.Connection.Reset());
-        return connections.Length;
+        return connections.Count(connection => !connection.Port.IsAgent);
     }
 
     public void Dispose()
@@ -266,7 +268,8 @@ internal sealed class FaultRelay(TopologyPlan plan, ResourceNotificationService 
     private async Task<Link> IdentifyAsync(RelayConnection connection, AnnouncedPort port, IRedisNodeResource? owner)
     {
         var caller = _processes is null ? owner : await _processes.FindNodeAsync(connection.Remote, connection.Local).ConfigureAwait(false);
-        var canReplicate = caller is { IsSentinel: false } && !port.Node.IsSentinel && port.IsBus == plan.Resource.ReplicatesOverBus;
+        var canReplicate = caller is { IsSentinel: false } && port is { Node.IsSentinel: false, IsAgent: false }
+            && port.IsBus == plan.Resource.ReplicatesOverBus;
         return new Link(caller?.Name, port.Node.Name, canReplicate);
     }
 }

@@ -10,11 +10,8 @@ namespace RedisTopologies.Hosting.Planning.Files;
 /// <param name="Mode">The mode of the topology. Data written in one mode can't be used in another.</param>
 /// <param name="Runtime">The runtime of the nodes. Data that containers wrote to volumes isn't available to processes.</param>
 /// <param name="Ports">The ports of each node. Nodes identify each other by address, so the ports are reused.</param>
-/// <param name="Master">The name of the last known master, or null for Cluster and Raft, whose nodes persist their own roles.</param>
-/// <param name="InSync">
-/// The nodes that have replicated the master's data or are being added to do so, and haven't accepted writes of their own since. A server
-/// that restarts from its append-only file loses its replication ID, so only this list distinguishes replicated data from diverged data.
-/// </param>
+/// <param name="Master">The last primary according to version 0.7 or earlier, or null once the nodes have their own records.</param>
+/// <param name="InSync">The nodes that had copied that primary, and had no writes of their own.</param>
 internal sealed record PersistedState(
     string Topology,
     RedisMode Mode,
@@ -37,7 +34,7 @@ internal sealed record PersistedState(
     public IReadOnlyList<string> Current { get; init; } = [];
 
     /// <summary>
-    /// Gets the sentinels' configuration epoch when the AppHost last promoted a node, or null. A sentinel's file is newer than
+    /// Gets the sentinels' configuration epoch when version 0.7 last promoted a node, or null. A sentinel's file is newer than
     /// <see cref="Master"/> only if it has a higher epoch.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -72,19 +72,6 @@ internal sealed class TopologyDirectory(string root, string topology, bool isPer
         }
     }
 
-    /// <summary>Writes the configuration file of a node with owner-only permissions.</summary>
-    public async Task WriteConfigurationAsync(string node, string text, CancellationToken cancellationToken)
-    {
-        PrivateFiles.CreateDirectory(GetNodePath(node));
-        var path = GetConfigurationPath(node);
-        File.Delete(path);
-        var writer = new StreamWriter(path, PrivateFiles.Options(FileMode.CreateNew, FileAccess.Write));
-        await using (writer.ConfigureAwait(false))
-        {
-            await writer.WriteAsync(text.AsMemory(), cancellationToken).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>Reads the state saved by the previous run. Returns null if the directory is new or temporary.</summary>
     /// <param name="mode">The mode of the topology that will use the directory.</param>
     /// <exception cref="DistributedApplicationException">The state file is invalid or belongs to another topology.</exception>
@@ -105,10 +92,9 @@ internal sealed class TopologyDirectory(string root, string topology, bool isPer
         }
         catch (JsonException exception)
         {
-            // Deleting the state file wouldn't delete any data, but it would lose the record of which nodes are in sync.
             throw new DistributedApplicationException(
                 $"{path} is corrupt ({exception.Message}). Restore it from a backup. If you delete it instead, no data is lost, but the "
-                + "nodes get new ports and you must choose a master by running REPLICAOF on the other data nodes.",
+                + "nodes get new ports, and the topology forgets any resize.",
                 exception);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -45,7 +45,11 @@ internal static class Machine
 
     /// <summary>Returns an error message if an image is unavailable, or null if it exists locally or may be pulled.</summary>
     public static string? GetImageError(ContainerRuntime runtime, ContainerImage image) =>
-        Images.GetOrAdd(DefaultRegistry.Qualify(image).ToString(), name => ProbeImage(runtime, name));
+        GetImageError(runtime, DefaultRegistry.Qualify(image).ToString());
+
+    /// <inheritdoc cref="GetImageError(LocalMachine.ContainerRuntime, ContainerImage)"/>
+    public static string? GetImageError(ContainerRuntime runtime, string image) =>
+        Images.GetOrAdd(image, name => ProbeImage(runtime, name));
 
     /// <summary>Probes a server executable and returns its version, or the reason it can't be used.</summary>
     public static ServerProgram ServerProgram(string command) => Programs.GetOrAdd(command, ProbeProgram);

@@ -21,6 +21,18 @@ internal static partial class ProcessTree
             .SelectMany(ids => ids.Distinct().Skip(1), (ids, parent) => (Id: ids[0], Parent: parent))
             .ToLookup(pair => pair.Parent, pair => pair.Id, StringComparer.Ordinal);
 
+    /// <summary>Returns the ID of a process, followed by those of its descendants.</summary>
+    public static List<string> WithDescendants(string process, ILookup<string, string> children)
+    {
+        List<string> family = [process];
+        for (var next = 0; next < family.Count; next++)
+        {
+            family.AddRange([.. children[family[next]].Except(family)]);
+        }
+
+        return family;
+    }
+
     /// <summary>Returns the ID of each process and of its parent, unless a newer process has taken the parent's ID.</summary>
     /// <remarks>Windows keeps reporting the ID of a parent that has exited, and reuses that ID.</remarks>
     internal static IEnumerable<string[]> LinkToParents(IReadOnlyList<(long Id, long Parent, long Created)> processes)

@@ -44,21 +44,23 @@ internal sealed partial record RuntimeDecision(bool IsContainer, string Reason, 
     /// <param name="savedRuntime">
     /// The runtime that wrote the persisted data, or null. In automatic mode, the same runtime is reused so that the nodes find their data.
     /// </param>
-    public static RuntimeDecision Decide(TopologySettings settings, RedisRuntime? savedRuntime)
+    /// <param name="runtimeImage">The image that container nodes need in addition to the server's, or null.</param>
+    public static RuntimeDecision Decide(TopologySettings settings, RedisRuntime? savedRuntime, string? runtimeImage = null)
     {
         if (settings.Runtime != RedisRuntime.Auto || savedRuntime is not { } former)
         {
-            return Decide(settings, settings.Runtime);
+            return Probe(settings, settings.Runtime, runtimeImage);
         }
 
         var what = former == RedisRuntime.Container ? $"containers of {settings.Image}" : $"processes of {settings.Executable}";
-        return Decide(settings, former) with { Reason = $"{what}, because the persisted data was written by that runtime" };
+        return Probe(settings, former, runtimeImage) with { Reason = $"{what}, because the persisted data was written by that runtime" };
     }
 
-    private static RuntimeDecision Decide(TopologySettings settings, RedisRuntime runtime) => Decide(
+    private static RuntimeDecision Probe(TopologySettings settings, RedisRuntime runtime, string? runtimeImage) => Decide(
         runtime,
         new Lazy<string?>(() => Machine.ContainerRuntime.Error),
-        new Lazy<string?>(() => settings.Image is { } image ? Machine.GetImageError(Machine.ContainerRuntime, image) : null),
+        new Lazy<string?>(() => (settings.Image is { } image ? Machine.GetImageError(Machine.ContainerRuntime, image) : null)
+            ?? (runtimeImage is null ? null : Machine.GetImageError(Machine.ContainerRuntime, runtimeImage))),
         new Lazy<string?>(() => Machine.ServerProgram(settings.Executable).Error),
         settings.Image,
         settings.Executable,

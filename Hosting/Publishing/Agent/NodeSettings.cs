@@ -10,14 +10,11 @@ internal static class NodeSettings
     /// <summary>The TLS port that the nodes of a cluster without TLS need for their authenticated bus.</summary>
     private const int PeerTlsPort = 6380;
 
-    /// <summary>The prefixes of the lines that the agent writes itself, and of comments.</summary>
-    private static readonly string[] OmittedLines = ["#", "replica-announce-", "sentinel "];
-
     public static AgentSettings Create(RedisNodeContainerResource node, NodePorts ports)
     {
         var (topology, settings) = (node.Topology, node.Topology.Settings);
         var custom = ICustomPublishing.For(topology);
-        var kind = custom.GetKind(node);
+        var kind = topology.GetKind(node);
         var usesTls = settings.Tls == true;
         var peerTlsPort = kind == NodeKind.Cluster && !usesTls ? PeerTlsPort : 0;
         var common = new AgentSettings
@@ -62,7 +59,6 @@ internal static class NodeSettings
             Snapshots = topology.Settings.Snapshots,
             Extra = [.. RaftNodeMetrics.GetDefaults(topology.Settings)],
         };
-        return topology.BuildConfiguration(node, configuration).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Where(line => !Array.Exists(OmittedLines, prefix => line.StartsWith(prefix, StringComparison.Ordinal)));
+        return ConfigFileBuilder.GetLines(topology.BuildConfiguration(node, configuration));
     }
 }

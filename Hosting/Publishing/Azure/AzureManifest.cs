@@ -173,7 +173,7 @@ internal static class AzureManifest
         var log = new PublicationLog(
             services.GetRequiredService<ILoggerFactory>().CreateLogger(HostingLog.Category), PublishingTargets.ContainerApps);
         NodeApps.CheckSize(deployment, log);
-        var runtimeImage = NodeRuntime.GetImage(options.RuntimeImage, topology, log);
+        var runtimeImage = RuntimeImage.Choose(options.RuntimeImage, topology, log);
         var parameters = new BicepParameters();
         var (file, text) = ($"{topology.Name}.bicep", NodeApps.Write(deployment, isBuilt, runtimeImage, parameters));
         var connectionString = topology.ConnectionStringExpression.ValueExpression;

@@ -1,4 +1,5 @@
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Azure;

@@ -1,3 +1,4 @@
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Compose;
@@ -44,7 +45,7 @@ internal static class ComposeRuntime
         var configured = topologies.Select(topology => application.Workloads[topology.Name].RuntimeImage).OfType<string>()
             .Distinct(StringComparer.Ordinal).ToArray();
         return configured.Length <= 1
-            ? topologies.Select(topology => NodeRuntime.GetImage(configured.FirstOrDefault(), topology, log)).ToArray()[0]
+            ? topologies.Select(topology => RuntimeImage.Choose(configured.FirstOrDefault(), topology, log)).ToArray()[0]
             : throw new DistributedApplicationException(
                 $"In Docker Compose, all topologies share one runtime, but they specify the images {string.Join(" and ", configured)}. "
                 + $"Give them the same {nameof(WorkloadOptions.RuntimeImage)}.");

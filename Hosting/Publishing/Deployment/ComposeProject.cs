@@ -1,6 +1,6 @@
 using System.Globalization;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.LocalMachine;
-using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 

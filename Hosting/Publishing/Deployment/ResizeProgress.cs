@@ -1,5 +1,5 @@
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.LocalMachine;
-using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace RedisTopologies.Hosting.Publishing.Deployment;
 

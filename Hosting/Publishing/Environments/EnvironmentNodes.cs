@@ -1,5 +1,6 @@
 using System.Text;
 using RedisTopologies.Hosting.Model.Configuration;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Workloads;
 
@@ -81,7 +82,7 @@ internal static class EnvironmentNodes
     {
         var name = $"{topology.Name.ToLowerInvariant()}-node-runtime";
         return builder.AddResource(new ContainerResource(name, "/bin/sh"))
-            .WithImage(NodeRuntime.GetImage(WorkloadReader.Read(topology, builder.Configuration).RuntimeImage, topology, log))
+            .WithImage(RuntimeImage.Choose(WorkloadReader.Read(topology, builder.Configuration).RuntimeImage, topology, log))
             .WithParentRelationship(topology)
             .WithArgs("-c", $"{WriteScript} && exec /bin/sh {ScriptPath} {NodeRuntime.Stay}")
             .WithEnvironment(ScriptVariable, Encode(NodeRuntime.Script))

@@ -1,6 +1,6 @@
 using k8s;
 using k8s.Models;
-using RedisTopologies.Hosting.Publishing.Agent;
+using RedisTopologies.Hosting.Planning.Agent;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 
 namespace RedisTopologies.Hosting.Publishing.Kubernetes;

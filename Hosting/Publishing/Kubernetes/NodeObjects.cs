@@ -1,7 +1,7 @@
 using k8s;
 using k8s.Models;
 using RedisTopologies.Hosting.Model.Configuration;
-using RedisTopologies.Hosting.Publishing.Agent;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Workloads;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 

@@ -1,4 +1,5 @@
 using k8s.Models;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Agent;
 using static RedisTopologies.Hosting.Publishing.Kubernetes.CommonObjects;
 
@@ -30,7 +31,7 @@ internal static class RuntimeObjects
         var container = new V1Container
         {
             Name = Name,
-            Image = NodeRuntime.GetImage(workload.Options.RuntimeImage, workload.Topology.Topology, log),
+            Image = RuntimeImage.Choose(workload.Options.RuntimeImage, workload.Topology.Topology, log),
             Command = ["/bin/sh", $"{NodeGroup.ScriptDirectory}/{NodeRuntime.ScriptFile}"],
             // An init container doesn't run at the same time as the server, so this adds nothing to the pod's requests.
             Resources = workload.Server.Resources,

@@ -37,7 +37,7 @@ internal sealed class ClusterTable() : NodeTable("show-cluster-nodes", "Show clu
         return nodes.OrderBy(node => names[node.Id], StringComparer.Ordinal).Select(node => new[]
         {
             names[node.Id],
-            node.Flags.Contains("slave") ? "replica" : "master",
+            node.Flags.Contains("slave") ? "replica" : "primary",
             node.MasterId is { } master ? names.GetValueOrDefault(master, master) : "",
             string.Join(' ', node.Slots),
             string.Join(' ', node.Flags.Except(["myself", "master", "slave"])),

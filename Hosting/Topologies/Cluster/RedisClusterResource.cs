@@ -94,7 +94,7 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
             ? TimeSpan.FromMilliseconds(milliseconds)
             : Settings.ClusterNodeTimeout;
 
-    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Cluster;
+    internal override NodeKind GetKind(IRedisNodeResource node) => NodeKind.Cluster;
 
     internal override IReadOnlyDictionary<string, string> FindLostFiles(
         TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>

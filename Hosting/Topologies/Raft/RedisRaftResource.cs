@@ -37,7 +37,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     NodeTable ICustomCommands.NodeTable { get; } = new RaftTable();
 
-    internal override RoleNames RoleNames { get; } = new("leader", "follower");
+    internal override RoleNames RoleNames { get; } = new("leader", "follower", "leader");
 
     /// <summary>
     /// Gets the dashboard command that transfers leadership. The CLI also accepts the name <c>fail-over</c>, as it does for the other
@@ -107,7 +107,7 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
         (configuration with { ClientRules = RaftConfiguration.ClientRules })
             .BuildServerConfig(text => RaftConfiguration.AddTo(text, configuration, DiscoveryName));
 
-    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Raft;
+    internal override NodeKind GetKind(IRedisNodeResource node) => NodeKind.Raft;
 
     string ICustomPublishing.GetRules(IRedisNodeResource node, TopologyUser user) => $"{user.Rules} {RaftConfiguration.ClientRules}";
 

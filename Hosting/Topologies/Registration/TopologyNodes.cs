@@ -1,7 +1,9 @@
+using System.Net;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Network.Containers;
 using RedisTopologies.Hosting.Planning;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Topologies.Registration.Handles;
@@ -11,6 +13,9 @@ namespace RedisTopologies.Hosting.Topologies.Registration;
 /// <inheritdoc cref="ITopologyNodes"/>
 internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, RedisTopologyResource topology) : ITopologyNodes
 {
+    /// <summary>The variable with which an agent prefixes the errors that occur before it has read its settings.</summary>
+    private const string NodeVariable = "NODE";
+
     private readonly List<Action<IResourceBuilder<IRedisNodeResource>>> _customizations = [];
     private readonly Dictionary<string, NodePorts> _freePorts = new(StringComparer.Ordinal);
     private RuntimePlan? _runtime;
@@ -72,9 +77,9 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
             inherited.ForEach(node.Annotations.Add);
             _customizations.ForEach(customize => customize(builder.CreateResourceBuilder(node)));
             DefaultRegistry.Apply(node);
-            if (node is RedisNodeContainerResource container && plan.HasForwarder)
+            if (node is RedisNodeContainerResource container)
             {
-                AddForwarder(builder.CreateResourceBuilder(container), plan);
+                AddWrappers(builder.CreateResourceBuilder(container), plan);
             }
         }
 
@@ -137,7 +142,18 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     {
         var resource = builder.AddResource(node);
         ConfigureNode(resource, plan, plan.AnnounceAddress.ToString());
-        resource.WithArgs([.. plan.CommandLine[1..], plan.GetDirectory(node.Name).GetConfigurationPath(node.Name)]);
+        var directory = plan.GetDirectory(node.Name);
+        if (topology.HasLocalAgents)
+        {
+            // The runtime's diagnostics would leave files in the temporary directory after a kill.
+            resource.WithArgs(context => LocalAgent.GetArguments(directory.GetNodePath(node.Name)).ToList().ForEach(context.Args.Add))
+                .WithArgs(plan.CommandLine[0])
+                .WithEnvironment(NodeVariable, node.Name)
+                .WithEnvironment("DOTNET_EnableDiagnostics", "0");
+        }
+
+        resource.WithArgs([.. plan.CommandLine[1..], directory.GetConfigurationPath(node.Name)]);
+
         // Skip telemetry for persistent nodes. The dashboard's address changes between runs, which would restart them.
         if (!plan.IsPersistent && (topology.Settings.RaftNode == true || plan.Decision.FallbackExecutable is not null))
         {
@@ -177,22 +193,37 @@ internal sealed class TopologyNodes(IDistributedApplicationBuilder builder, Redi
     private string GenerateVolumeName(string node) =>
         VolumeNameGenerator.Generate(builder.CreateResourceBuilder(new ContainerResource(node)), "data");
 
-    /// <summary>Starts a container node through the forwarder, which listens on the announced addresses inside the container.</summary>
+    /// <summary>Starts a container node's server through its agent and the forwarder, if it has them.</summary>
     /// <remarks>This runs after the AppHost's code, so that it wraps an entrypoint that the AppHost has set.</remarks>
-    private static void AddForwarder(IResourceBuilder<RedisNodeContainerResource> node, TopologyPlan plan)
+    private static void AddWrappers(IResourceBuilder<RedisNodeContainerResource> node, TopologyPlan plan)
     {
-        var tunnel = plan.Faults.Tunnels.GetValueOrDefault(node.Resource.Name);
-        var command = node.Resource.Entrypoint ?? plan.Resource.Settings.CommandInContainer;
-        node.WithEntrypoint(Forwarder.Executable)
-            .WithContainerNetworkAlias(plan.GetNodeHost(node.Resource.Name))
-            .WithArgs(context =>
-            {
-                context.Args.Insert(0, Forwarder.Configuration);
-                context.Args.Insert(1, command);
-            })
-            .WithContainerFiles(
-                Forwarder.Directory, (_, _) => Task.FromResult(Forwarder.GetFiles(ForwarderRoutes.ForNode(plan, node.Resource))))
-            .WithContainerRuntimeArgs([.. tunnel?.PublishArguments ?? [], .. plan.IsOnLoopback ? [] : Forwarder.AddAddressArguments]);
+        var name = node.Resource.Name;
+        if (plan.GetDirectPorts(name).AgentPort is { } port)
+        {
+            var published = new IPEndPoint(AnnounceAddresses.GetPublishAddress(plan.DirectAddress), port);
+            Wrap(LocalAgent.ContainerCommand)
+                .WithEnvironment(NodeVariable, name)
+                .WithVolume(LocalAgent.RuntimeVolume, NodeRuntime.Directory, isReadOnly: true)
+                .WithContainerRuntimeArgs("--publish", $"{published}:{port}");
+        }
+
+        // The forwarder listens on the announced addresses inside the container.
+        if (plan.HasForwarder)
+        {
+            var tunnel = plan.Faults.Tunnels.GetValueOrDefault(name);
+            Wrap(Forwarder.Executable, Forwarder.Configuration)
+                .WithContainerNetworkAlias(plan.GetNodeHost(name))
+                .WithContainerFiles(
+                    Forwarder.Directory, (_, _) => Task.FromResult(Forwarder.GetFiles(ForwarderRoutes.ForNode(plan, node.Resource))))
+                .WithContainerRuntimeArgs([.. tunnel?.PublishArguments ?? [], .. plan.IsOnLoopback ? [] : Forwarder.AddAddressArguments]);
+        }
+
+        IResourceBuilder<RedisNodeContainerResource> Wrap(params string[] wrapper)
+        {
+            string[] arguments = [.. wrapper[1..], node.Resource.Entrypoint ?? plan.Resource.Settings.CommandInContainer];
+            return node.WithEntrypoint(wrapper[0])
+                .WithArgs(context => arguments.Index().ToList().ForEach(argument => context.Args.Insert(argument.Index, argument.Item)));
+        }
     }
 
     /// <summary>Adds the annotations that are common to process nodes and container nodes.</summary>

@@ -9,9 +9,11 @@ using RedisTopologies.Hosting.Drills;
 using RedisTopologies.Hosting.Drills.CommandLine;
 using RedisTopologies.Hosting.Network.Containers;
 using RedisTopologies.Hosting.Network.Relay;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Planning.Encryption;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Publishing.Workloads;
 using RedisTopologies.Hosting.Topologies.Registration.Handles;
 
 namespace RedisTopologies.Hosting.Topologies.Registration;
@@ -46,6 +48,7 @@ internal static class TopologyRegistration
         topology.PasswordParameter =
             ParameterResourceBuilderExtensions.CreateDefaultPasswordParameter(builder, $"{topology.Name}-password", special: false);
         topology.FindDeveloperCertificate = () => DeveloperCertificate.Find(builder);
+        topology.GetRuntimeImage = () => WorkloadReader.Read(topology, builder.Configuration).RuntimeImage ?? NodeRuntime.DefaultImage;
         topology.NodesInModel = new TopologyNodes(builder, topology);
         AddServices(builder);
         return builder.AddResource(topology)

@@ -2,6 +2,7 @@ using RedisLib;
 using RedisTopologies.Hosting.Control;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using RedisTopologies.Hosting.Dashboard.LivePage;
+using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Publishing;
@@ -32,6 +33,10 @@ public sealed class RedisReplicationResource(string name, int replicas)
 
     internal override bool NeedsOperator => true;
 
+    internal override bool HasLocalAgents => true;
+
+    internal override IReadOnlyList<FailoverPhase> FailoverPhases => [FailoverPhase.Handover];
+
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
         OperatorCommands.AddToTopology(builder, topology);
 
@@ -39,9 +44,9 @@ public sealed class RedisReplicationResource(string name, int replicas)
         OperatorCommands.AddToNode(node, topology);
 
     internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
-        configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));
+        configuration.BuildServerConfig(text => configuration.AddReplication(text));
 
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
-    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => NodeKind.Replication;
+    internal override NodeKind GetKind(IRedisNodeResource node) => NodeKind.Replication;
 }

@@ -39,23 +39,17 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     /// <summary>Always false, because sentinels track only one port per server and would direct non-TLS clients to the TLS port.</summary>
     internal override bool SupportsMixedTls => false;
 
-    internal override bool DemotesSecondMaster => true;
+    internal override bool HasLocalAgents => true;
 
     internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
 
     internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
     [
-        new($"detection: no reply for {(long)Settings.DownAfter.TotalMilliseconds} ms", "+sdown master"),
-        new("quorum: the sentinels agree", "+odown master"),
-        new("preparation", "+try-failover") { IsPlannedOnly = true },
-        new("election of the leading sentinel", "+elected-leader"),
-        new("selection of a replica", "+selected-slave"),
-        new("catch-up, timed for the sentinel's next poll", "Failover request received") { IsPlannedOnly = true },
+        new("detection: the primary has exited or is silent", "asking for votes") { NeedsFailure = true, IsOnNewPrimary = true },
+        FailoverPhase.Handover,
+        new("election: the sentinels' agents vote", "becoming the primary") { IsOnNewPrimary = true },
         new("announcement to clients", "+switch-master") { FollowsPromotion = true },
     ];
-
-    internal override NodeSwitch? PromotionSetting =>
-        NodeSwitch.Create(Settings, "replica-priority", closed: "0", defaultValue: "100");
 
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
         OperatorCommands.AddToTopology(builder, topology);
@@ -66,13 +60,13 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
 
     internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) => node.IsSentinel
         ? SentinelConfiguration.Create(configuration)
-        : configuration.BuildServerConfig(text => configuration.AddRole(configuration.AddReplication(text)));
+        : configuration.BuildServerConfig(text => configuration.AddReplication(text));
 
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
 
     TimeSpan? ICustomPublishing.DetectionTime => Settings.DownAfter;
 
-    NodeKind ICustomPublishing.GetKind(IRedisNodeResource node) => node.IsSentinel ? NodeKind.Sentinel : NodeKind.Monitored;
+    internal override NodeKind GetKind(IRedisNodeResource node) => node.IsSentinel ? NodeKind.Sentinel : NodeKind.Monitored;
 
     string ICustomPublishing.GetRules(IRedisNodeResource node, TopologyUser user) =>
         node.IsSentinel ? SentinelConfiguration.UserRules : $"{user.Rules} {NodeUser.ClientRules}";

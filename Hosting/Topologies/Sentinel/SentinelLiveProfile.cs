@@ -30,6 +30,6 @@ internal sealed class SentinelLiveProfile : LiveProfile
     }
 
     public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Partition
-        ? $" because the partitioned {target} kept accepting them, and the sentinels promoted a replica that didn't have them"
+        ? $" because the partitioned {target} kept accepting them, and the other nodes promoted a replica that didn't have them"
         : base.ExplainLoss(fault, target);
 }

@@ -66,6 +66,9 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the files have the data. They don't for a while after a full synchronization.</summary>
     public bool IsSaved { get; init; }
 
+    /// <summary>Gets a value indicating whether the node may have writes of its own, which only an operator can discard.</summary>
+    public bool HasDiverged { get; init; }
+
     /// <summary>Gets a value indicating whether the node stopped while its primary was accepting writes.</summary>
     public bool LeftEarly { get; init; }
 
@@ -87,7 +90,15 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
 
     /// <summary>Gets the term of a primary.</summary>
     public Term? Term { get; init; }
+
+    /// <summary>Gets the wait that only a returning node or an operator can end, or null.</summary>
+    public DataWait? Wait { get; init; }
 }
+
+/// <summary>Describes a wait for nodes that may have writes that no reachable node has.</summary>
+/// <param name="Nodes">The nodes to wait for.</param>
+/// <param name="Best">The node that an operator should promote instead, or null if none can be promoted.</param>
+internal sealed record DataWait(IReadOnlyList<string> Nodes, string? Best);
 
 /// <summary>Describes the time for which one node is a shard's primary without interruption.</summary>
 /// <param name="Id">A random ID. It stays the same if the primary renews its claim with a higher epoch.</param>
@@ -111,6 +122,9 @@ internal sealed record Term(string Id, string Shard, string Primary, NodeAddress
 
     /// <summary>Gets a value indicating whether a sentinel is about to announce this primary, so that agents shouldn't yet.</summary>
     public bool AwaitsSentinel { get; init; }
+
+    /// <summary>Gets a value indicating whether a migration has made the primary read-only.</summary>
+    public bool IsReadOnly { get; init; }
 
     /// <summary>Gets the addresses of the replicas that are connected.</summary>
     public IReadOnlyList<NodeAddress> Replicas { get; init; } = [];

@@ -1,3 +1,5 @@
+using RedisLib;
+
 namespace NodeAgent.Core.Messages;
 
 /// <summary>Holds the addresses of a node's server.</summary>
@@ -6,7 +8,11 @@ namespace NodeAgent.Core.Messages;
 /// <param name="Port">The port for clients.</param>
 /// <param name="BusPort">The port of the cluster bus or of the Raft transport, or 0.</param>
 /// <param name="PeerTlsPort">The TLS port that only other cluster nodes use, or 0.</param>
-internal sealed record NodeAddress(string Host, string Name, int Port, int BusPort = 0, int PeerTlsPort = 0);
+internal sealed record NodeAddress(string Host, string Name, int Port, int BusPort = 0, int PeerTlsPort = 0)
+{
+    /// <summary>Returns whether an endpoint has this server's IP address or host name, and its port.</summary>
+    public bool IsAt(RedisEndpoint endpoint) => endpoint.Port == Port && (endpoint.Host == Host || endpoint.Host == Name);
+}
 
 /// <summary>Holds the result of an operator's command.</summary>
 internal sealed record CommandResult(bool IsSuccess, string Message);
@@ -15,6 +21,9 @@ internal sealed record CommandResult(bool IsSuccess, string Message);
 internal sealed record NodeStatus(string Name, NodeAddress Address)
 {
     public bool IsReady { get; init; }
+
+    /// <summary>Gets the reason why the node isn't ready, or null.</summary>
+    public string? Problem { get; init; }
 
     public bool IsStopping { get; init; }
 

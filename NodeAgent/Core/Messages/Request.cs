@@ -37,6 +37,11 @@ internal enum RequestKind
 /// <summary>Holds the hashes of the password that a node had, and of the one that it has been updated to.</summary>
 internal sealed record PasswordChange(string From, string To);
 
+/// <summary>Describes a local node's data from version 0.7 or earlier, in which the AppHost tracked the roles.</summary>
+/// <param name="Primary">The primary that the node had copied, or null if the node may have writes of its own.</param>
+/// <param name="IsCurrent">Whether the node had that primary's latest writes.</param>
+internal sealed record EarlierCopy(string? Primary, bool IsCurrent);
+
 /// <summary>Represents a message from another agent, or from an operator's command.</summary>
 /// <param name="Kind">The kind of request.</param>
 /// <param name="Sender">The name of the node that sent the request.</param>
@@ -51,8 +56,11 @@ internal sealed record Request(RequestKind Kind, string Sender)
     /// <summary>Gets the newest epoch that the sender of a claim has taken into account.</summary>
     public long Replaces { get; init; }
 
-    /// <summary>Gets a value indicating whether an operator has ordered the claim, so that every other primary must yield.</summary>
+    /// <summary>Gets a value indicating whether an operator has ordered the claim, so that every node must accept it.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>Gets a value indicating whether an operator has chosen the sender's data over that of a second primary.</summary>
+    public bool IsChoice { get; init; }
 
     /// <summary>Gets the term that a heartbeat renews, or that a handover ends.</summary>
     public Term? Term { get; init; }
@@ -65,4 +73,10 @@ internal sealed record Request(RequestKind Kind, string Sender)
 
     /// <summary>Gets the change of password that the sender is going through, or null.</summary>
     public PasswordChange? PasswordChange { get; init; }
+
+    /// <summary>Gets the size of a local topology in the format of a shape file. Only the AppHost sends it.</summary>
+    public string? Shape { get; init; }
+
+    /// <summary>Gets the origin of a local node's data, in case it has no record. The AppHost sends it together with the shape.</summary>
+    public EarlierCopy? EarlierCopy { get; init; }
 }

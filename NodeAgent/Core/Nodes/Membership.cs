@@ -23,6 +23,7 @@ internal sealed class Membership(Node node)
         [ShapeFile, RemovedMarker, RemovedDirectory, Passwords.HashFile, "revisions", "in-use", "give-way", "lost+found"];
 
     private TopologyShape? _saved;
+    private TopologyShape? _requested;
 
     /// <summary>Gets or sets a value indicating whether the shape has changed, and the topology isn't known to have it yet.</summary>
     public bool IsResizing { get; set; }
@@ -52,10 +53,18 @@ internal sealed class Membership(Node node)
         }
     }
 
+    /// <summary>Applies the shape that an AppHost has sent.</summary>
+    public void Request(TopologyShape shape)
+    {
+        _requested = shape;
+        Refresh();
+    }
+
     public void Refresh()
     {
         var known = HasShape ? node.Shape : _saved;
-        if ((node.Host.ReadShape() ?? (HasShape || node.Now >= ShapeTimeout ? known : null)) is { } shape && shape != node.Shape)
+        var fallback = HasShape || node.Now >= ShapeTimeout ? known : null;
+        if ((_requested ?? node.Host.ReadShape() ?? fallback) is { } shape && shape != node.Shape)
         {
             IsResizing = known is not null && known != shape;
             node.SetShape(shape);
@@ -74,6 +83,7 @@ internal sealed class Membership(Node node)
                 isLogged = true;
                 node.Host.Log(HasShape
                     ? "waiting to be added to the topology"
+                    : node.Settings.Local is not null ? "waiting for the AppHost to send the size of the topology"
                     : "waiting for the size of the topology; if this persists on Kubernetes, see the log of the agent container");
             }
 

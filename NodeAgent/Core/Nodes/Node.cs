@@ -59,6 +59,12 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
     /// <summary>Gets or sets a value indicating whether the topology no longer depends on this node, which must start empty.</summary>
     public bool IsRemoved { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether a migration has made the topology read-only.</summary>
+    public bool IsReadOnly { get; set; } = new ServerSettings(settings).GetAll("replicaof").LastOrDefault() is [_, "0"];
+
+    /// <inheritdoc cref="Request.EarlierCopy"/>
+    public EarlierCopy? EarlierCopy { get; set; }
+
     /// <summary>Gets or sets the step of a resize that is in progress, for a step that takes long.</summary>
     public string? ResizeStep { get; set; }
 
@@ -75,7 +81,7 @@ internal sealed class Node(INodeHost host, AgentSettings settings)
     public void SetShape(TopologyShape shape)
     {
         Shape = shape;
-        Servers = [.. GetServers(shape.Servers)];
+        Servers = [.. GetServers(shape.Servers).Where((_, index) => shape.Includes(index + 1))];
         Sentinels = [.. Enumerable.Range(1, shape.Sentinels).Select(number => $"{settings.Topology}-sentinel-{number}")];
     }
 

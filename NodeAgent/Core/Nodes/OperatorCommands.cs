@@ -11,6 +11,8 @@ internal sealed class OperatorCommands(Node node, ServerRunner server, Resizer r
     public async Task<CommandResult> RunAsync(IReadOnlyList<string> command) => command switch
     {
         ["leave"] => await RunAsync(role => role.LeaveAsync(), ServerRunner.RoleTimeout),
+        ["leave", var successor] => await RunAsync(role => role.HandOverAsync(successor), ServerRunner.RoleTimeout),
+        ["demote"] => await RunAsync(role => Task.FromResult(role.Demote()), Node.ReplyTimeout),
         ["promote"] => await RunAsync(role => role.PromoteAsync(), PromoteTimeout),
         ["resized"] or ["resized", ""] => resizer.Check(shape: null),
         ["resized", var shape] => resizer.Check(shape),

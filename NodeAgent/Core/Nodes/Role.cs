@@ -33,6 +33,13 @@ internal abstract class Role
     /// <summary>Hands the primary's role to another node, while this node keeps running.</summary>
     public virtual Task<CommandResult> LeaveAsync() => Task.FromResult(new CommandResult(true, ""));
 
+    /// <summary>Hands the primary's role to a replica without losing writes. It succeeds at once if this node isn't the primary.</summary>
+    /// <param name="successor">The replica to prefer, or null.</param>
+    public virtual Task<CommandResult> HandOverAsync(string? successor) => LeaveAsync();
+
+    /// <summary>Lets a primary that has been replaced discard its own writes, and become a replica.</summary>
+    public virtual CommandResult Demote() => new(false, "this node has no role that can be demoted");
+
     /// <summary>Makes this node the primary, even if that loses writes.</summary>
     public virtual Task<CommandResult> PromoteAsync() =>
         Task.FromResult(new CommandResult(false, "this node has no role that can be promoted"));
@@ -58,6 +65,3 @@ internal abstract class Role
     {
     }
 }
-
-/// <summary>The exception that is thrown if a node can't start. Its message says what to do.</summary>
-internal sealed class StartException(string message) : Exception(message);

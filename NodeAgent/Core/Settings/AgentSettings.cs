@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace NodeAgent.Core.Settings;
 
@@ -17,8 +18,7 @@ internal enum NodeKind
     Raft,
 }
 
-/// <summary>Holds the settings that the AppHost publishes for a group of nodes. They contain no secrets.</summary>
-/// <remarks>Hosting compiles this file too.</remarks>
+/// <summary>Holds the settings that the AppHost gives to a node. Published settings contain no secrets.</summary>
 internal sealed record AgentSettings
 {
     /// <summary>
@@ -28,7 +28,7 @@ internal sealed record AgentSettings
     public const string HostToken = "@host@";
     public const string SecretToken = "@secret@";
 
-    /// <summary>The port on which agents listen for each other.</summary>
+    /// <summary>The port on which deployed agents listen for each other.</summary>
     public const int AgentPort = 6390;
 
     public required NodeKind Kind { get; init; }
@@ -83,6 +83,13 @@ internal sealed record AgentSettings
 
     /// <summary>Gets the start of the command line with which an operator runs a node command, for messages.</summary>
     public string Launcher { get; init; } = "";
+
+    /// <summary>Gets the settings of a node that an AppHost runs, or null if the node is deployed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LocalSettings? Local { get; init; }
+
+    /// <summary>Returns what an operator runs to promote a node, for messages.</summary>
+    public string GetPromoteCommand() => Local is null ? $"{Launcher} promote" : "fail-over-to-this";
 }
 
 /// <summary>Represents an ACL user that the AppHost declares.</summary>
@@ -92,19 +99,29 @@ internal sealed record AgentSettings
 internal sealed record AgentUser(string Name, string Rules, string PasswordVariable);
 
 /// <summary>Holds the size of a topology.</summary>
-/// <param name="Servers">The number of data nodes.</param>
+/// <param name="Servers">The number of data nodes, including the <see cref="Skipped"/> ones.</param>
 /// <param name="Sentinels">The number of sentinels.</param>
 /// <param name="ReplicasPerShard">The number of replicas of each primary in a cluster; otherwise, 0.</param>
 internal sealed record TopologyShape(int Servers, int Sentinels, int ReplicasPerShard)
 {
+    /// <summary>Gets the comma-separated numbers of the data nodes that aren't members, or null. A local resize can leave gaps.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Skipped { get; init; }
+
     /// <summary>Parses the contents of a shape file. Returns null if they're invalid.</summary>
     public static TopologyShape? Parse(string? text) =>
-        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Select(word => ushort.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : -1).ToArray()
-            is [>= 0 and var servers, >= 0 and var sentinels, >= 0 and var replicas]
-            ? new(servers, sentinels, replicas)
+        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) is { Length: 3 or 4 } words
+        && words.SelectMany(word => word.Split(',')).All(word => ParseCount(word) >= 0)
+        && Array.ConvertAll(words[..3], ParseCount) is [>= 0 and var servers, >= 0 and var sentinels, >= 0 and var replicas]
+            ? new(servers, sentinels, replicas) { Skipped = words.ElementAtOrDefault(3) }
             : null;
 
+    /// <summary>Returns whether the data node that has a number is a member.</summary>
+    public bool Includes(int number) => number <= Servers && Skipped?.Split(',').Contains($"{number}") != true;
+
     /// <summary>Returns the contents of a shape file.</summary>
-    public override string ToString() => $"{Servers} {Sentinels} {ReplicasPerShard}";
+    public override string ToString() => $"{Servers} {Sentinels} {ReplicasPerShard} {Skipped}".TrimEnd();
+
+    private static int ParseCount(string word) =>
+        ushort.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : -1;
 }

@@ -37,7 +37,9 @@ internal sealed class Candidacy(Shard shard)
         _acceptsLoss = waited >= _node.Settings.AvailabilityAfter && !await HasUnmanagedServerAsync(replies);
         var decision = Evaluate(replies, waited).Decide();
         return _id != Rules.GetShard(shard.Copy, shard.Ballots) ? new Decision.Wait("finding out which shard this node belongs to")
-            : decision is Decision.Claim && Rules.GetPromotionBlocker(replies, isForced: false) is { } blocker ? new Decision.Wait(blocker)
+            : decision is not Decision.Claim ? decision
+            : (FindRivalCopy(replies) ?? Rules.GetPromotionBlocker(replies, isForced: false)) is { } blocker
+                ? new Decision.Wait(blocker)
             : decision;
     }
 
@@ -77,8 +79,8 @@ internal sealed class Candidacy(Shard shard)
         var replies = await AskAsync();
         if (Evaluate(replies, TimeSpan.Zero).Running is { } term && !canReplaceRunning)
         {
-            return (null, $"{term.Primary} is running as the primary. "
-                + $"To fail over without a loss, run '{_node.Settings.Launcher} leave' there.");
+            return (null, $"{term.Primary} is running as the primary. To fail over without a loss, run "
+                + (_node.Settings.Local is null ? $"'{_node.Settings.Launcher} leave' there." : "'fail-over'."));
         }
 
         return Rules.GetPromotionBlocker(replies, isForced: true) is { } blocker ? (null, blocker)
@@ -109,6 +111,14 @@ internal sealed class Candidacy(Shard shard)
             ? await PromoteAsync(epoch, newest, replies, isForced: true)
             : await WithdrawAsync();
     }
+
+    /// <summary>Returns a message if this node's data can't be compared with another node's, and otherwise null.</summary>
+    private string? FindRivalCopy(List<NodeStatus> replies) =>
+        shard.Copy is { HasDiverged: true, Position.Epoch: 0 }
+        && replies.Find(one => one.Name != _node.Name && one.Copy?.Position > default(Position)) is { } other
+            ? $"{_node.Name} and {other.Name} both have data, and it isn't known which is newer. Run "
+                + $"'{_node.Settings.GetPromoteCommand()}' on the node whose data you want to keep, and REPLICAOF on the others."
+            : null;
 
     private Task<List<NodeStatus>> AskAsync()
     {
@@ -153,7 +163,8 @@ internal sealed class Candidacy(Shard shard)
         var claim = (_newest with { Epoch = epoch, Primary = _node.Name })
             .Raise(shard.Copy is { IsSaved: false } copy && copy.Shard == _id ? [new(_node.Name, copy.Position)] : []);
         var request = _node.CreateRequest(RequestKind.Claim) with { Shard = _id, Ballot = claim, Replaces = _newest.Epoch };
-        return await shard.AskAllAsync(request with { IsForced = isForced }, [_newest.Primary, .. Members]);
+        return await shard.AskAllAsync(
+            request with { IsForced = isForced, IsChoice = isForced && shard.Copy.HasDiverged }, [_newest.Primary, .. Members]);
     }
 
     private async Task<Promotion?> PromoteAsync(long epoch, Ballot before, List<NodeStatus> replies, bool isForced)

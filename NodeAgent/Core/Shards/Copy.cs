@@ -46,6 +46,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     /// <summary>Gets a value indicating whether the primary has reported a write that the server is expected to receive soon.</summary>
     public bool IsBehind => _awaited is not null;
 
+    /// <inheritdoc cref="CopyStatus.HasDiverged"/>
+    public bool HasDiverged => _record?.Kind == CopyRecord.Diverged && Position != default;
+
     /// <summary>Reads the record, and returns the settings that make the server load its files.</summary>
     public async Task<IReadOnlyList<string>> RestoreAsync()
     {
@@ -54,10 +57,18 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         if (files.Read(CopyRecord.PrimaryFileName) is not null && _record is not null
             && !(await files.SaveAsync(CopyRecord.FileName, $"{_record}") && await files.DeleteAsync(CopyRecord.PrimaryFileName)))
         {
-            throw new StartException($"failed to write {CopyRecord.FileName}. Check that the volume is writable and has free space.");
+            throw CreateWriteError();
         }
 
+        // A record must not outlast its files, because it would then describe the empty ones that the server creates.
         var settings = await persistence.PrepareAsync(_record?.Storage);
+        var isRecorded = persistence.Found == StorageFormat.None
+            ? _record is not { Epoch: > 0, Storage: StorageFormat.Aof } || await ForgetAsync()
+            : _record is not null || node.EarlierCopy is not { } earlier || await SaveAsync(CopyRecord.Create(earlier, persistence.Found));
+        if (!isRecorded)
+        {
+            throw CreateWriteError();
+        }
 
         // After a crash, a snapshot can be of any age.
         if (_record is { Epoch: > 0 } record && record.Storage == persistence.Found
@@ -79,7 +90,14 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         Position = Position.Epoch > 0 ? Position : new(0, server.HasKeys ? server.Offset + 1 : 0);
 
     /// <summary>Records that the files are about to change, and returns whether replication can start.</summary>
-    public async Task<bool> PrepareToFollowAsync() => _record is null || await SaveAsync(_record with { Validity = CopyRecord.Unknown });
+    public async Task<bool> PrepareToFollowAsync() => _record is null || await SaveAsync(
+        _record with { Kind = _record.Kind == CopyRecord.Diverged ? CopyRecord.Confirmed : _record.Kind, Validity = CopyRecord.Unknown });
+
+    /// <summary>Records that this former primary has been replaced, so that it also keeps its writes after a restart.</summary>
+    public async Task MarkDivergedAsync() => _ = _record is null || await SaveAsync(_record with { Kind = CopyRecord.Diverged });
+
+    /// <summary>Records that an operator has given up the data, so that any other copy can replace it.</summary>
+    public async Task DiscardAsync() => Position = await PrepareToFollowAsync() && Position.Epoch == 0 ? default : Position;
 
     /// <summary>Records that the server has dropped any earlier link, and has the credentials of only this term.</summary>
     public void Attach(Term term, ServerState server) =>
@@ -193,10 +211,14 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
         SawExit = _sawExit,
         IsSaved = IsSaved,
+        HasDiverged = HasDiverged,
         IsExact = IsLive || Integrity == Integrity.Whole,
         LeftEarly = ballots.LeftEarly && !IsLive,
         ServerCount = ballots.ServerCount,
     };
+
+    private static StartException CreateWriteError() =>
+        new($"failed to write {CopyRecord.FileName}. Check that the volume is writable and has free space.");
 
     /// <summary>Returns whether someone has turned the AOF off while the server runs, so that its files fall behind.</summary>
     private bool IsAofOff(ServerState server) => persistence.Current == StorageFormat.Aof && !server.HasAof;
@@ -209,7 +231,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     private async Task<bool> SaveAsync(string validity, bool isRejoining = true)
     {
         var shard = Shard;
-        var record = new CopyRecord(Position.Epoch, Source, Position.Offset, CopyRecord.Confirmed, persistence.Current, validity);
+        var kind = HasDiverged && _record!.Epoch == Position.Epoch ? CopyRecord.Diverged : CopyRecord.Confirmed;
+        var record = new CopyRecord(Position.Epoch, Source, Position.Offset, kind, persistence.Current, validity);
 
         // The two files can't change together, so the record describes nothing while the shard changes.
         if (ballots.Shard is not null && ballots.Shard != shard && !await ForgetAsync())

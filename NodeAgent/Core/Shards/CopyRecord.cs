@@ -8,7 +8,8 @@ namespace NodeAgent.Core.Shards;
 /// <param name="Primary">The primary of that epoch, or null.</param>
 /// <param name="Offset">A lower bound of the data's replication offset in that epoch.</param>
 /// <param name="Kind">
-/// <see cref="Confirmed"/>, or one of the kinds that earlier versions wrote: <see cref="Assumed"/>, <see cref="Legacy"/> or <c>leaving</c>.
+/// <see cref="Confirmed"/>, <see cref="Diverged"/>, or one of the kinds for the data of earlier versions: <see cref="Assumed"/>,
+/// <see cref="Legacy"/> or <c>leaving</c>.
 /// </param>
 /// <param name="Storage">The format of the files.</param>
 /// <param name="Validity">
@@ -27,8 +28,11 @@ internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, stri
     /// <summary>The primary hadn't claimed the epoch, so the data ranks with the epoch before it.</summary>
     public const string Assumed = "assumed";
 
-    /// <summary>The epoch is the time at which <see cref="PrimaryFileName"/> was written.</summary>
+    /// <summary>The epoch only orders the copies. It's usually the time at which <see cref="PrimaryFileName"/> was written.</summary>
     public const string Legacy = "legacy";
+
+    /// <summary>The data may have writes that no other node has, so only an operator can let another copy replace it.</summary>
+    public const string Diverged = "diverged";
 
     public const string Stopped = "stopped";
     public const string Always = "always";
@@ -38,6 +42,11 @@ internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, stri
     public const string Unknown = "-";
 
     public Position Position => new(Kind == Assumed && Epoch > 0 ? Epoch - 1 : Epoch, Offset);
+
+    /// <summary>Creates the record of a local node from the roles that the AppHost saved. A current copy outranks a stale one.</summary>
+    public static CopyRecord Create(EarlierCopy copy, StorageFormat storage) => copy.Primary is null
+        ? new(0, null, 0, Diverged, storage, Unknown)
+        : new(copy.IsCurrent ? 2 : 1, copy.Primary, 0, Legacy, storage, Stopped);
 
     /// <summary>Reads a volume's record, or derives it from the files of version 0.6 or earlier. Returns null if there is none.</summary>
     /// <exception cref="StartException">The record is damaged.</exception>

@@ -11,8 +11,7 @@ internal abstract record Decision
     public sealed record Wait(string Reason) : Decision;
 
     /// <summary>Waits for nodes that may have writes that no reachable node has.</summary>
-    /// <param name="Nodes">The nodes to wait for.</param>
-    /// <param name="Best">The node that an operator should promote instead, or null if none can be promoted.</param>
+    /// <inheritdoc cref="DataWait" path="/param"/>
     public sealed record WaitForData(IReadOnlyList<string> Nodes, string? Best) : Decision;
 
     /// <summary>Claims the primary's role.</summary>

@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using RedisLib;
 
 namespace NodeAgent.Core.Shards;
 
@@ -34,7 +35,7 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
     private bool CanContinue => _node.IsServerRunning && _node.Now < deadline;
 
     /// <summary>Hands the role over, and returns the new primary, or null if there is none yet.</summary>
-    /// <param name="requested">The host or the name of the replica to prefer, or null.</param>
+    /// <param name="requested">The endpoint or the name of the replica to prefer, or null.</param>
     public async Task<string?> RunAsync(string? requested)
     {
         while (CanContinue && !primary.IsOver)
@@ -44,7 +45,8 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
                 && copy.Source == _node.Name);
             if (candidates.Count > 0)
             {
-                var named = candidates.Find(one => requested == one.Name || requested == one.Address.Host || requested == one.Address.Name);
+                var named = candidates.Find(
+                    one => requested == one.Name || (RedisEndpoint.TryParse(requested, out var endpoint) && one.Address.IsAt(endpoint)));
                 var (successor, awaitsSentinel) = named is null ? await shard.Rules.PlanHandoverAsync(candidates) : (named.Name, false);
                 if (await PauseAsync() is { } final && await WaitForAsync(successor, final) && !primary.IsOver)
                 {

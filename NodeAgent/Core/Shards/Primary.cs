@@ -15,6 +15,9 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
     private static readonly RedisCommand RemoveReplicaUser = RedisCommand.Create("ACL", "DELUSER", Credentials.ReplicaUser);
 
+    /// <summary>The command with which a migration makes a server read-only.</summary>
+    private static readonly RedisCommand Retire = RedisCommand.Create("REPLICAOF", "127.0.0.1", 0);
+
     private readonly Node _node = shard.Node;
     private (long, long)? _changes;
     private string? _replicaKey;
@@ -105,8 +108,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         // The nodes that have accepted another claim refuse, so a quorum of acceptances proves that the other claim failed.
         var epoch = shard.CreateEpoch(Math.Max(newest.Epoch, Followers.RivalEpoch));
         var claim = shard.Ballots[id] with { Epoch = epoch, Primary = _node.Name };
-        replies = await shard.AskAllAsync(
-            _node.CreateRequest(RequestKind.Claim) with { Shard = id, Ballot = claim, Replaces = current, IsForced = isForced });
+        var request = _node.CreateRequest(RequestKind.Claim) with { Shard = id, Ballot = claim, Replaces = current };
+        replies = await shard.AskAllAsync(request with { IsForced = isForced, IsChoice = isForced });
         if (IsOver || !(isForced || Rules.IsQuorum(name => replies.Exists(reply => reply.Name == name && reply.Vote?.IsAccepted == true)))
             || await PollAsync() is not { IsMaster: true } server)
         {
@@ -149,17 +152,35 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
     private async Task StepAsync(ServerState server)
     {
+        if (Rules.SupportsMigration && _node.IsReadOnly && !_hasOpened && server.IsMaster)
+        {
+            if (await shard.PollAsync(Retire) is not { IsMaster: false } retired)
+            {
+                return;
+            }
+
+            server = retired;
+        }
+
+        // A migration can replace the data and its offsets, so a new epoch begins when the server becomes writable again.
+        var (isReadOnly, hasMigrated) = (IsMigrating(server), Term.IsReadOnly && server.IsMaster);
+        _node.IsReadOnly &= !hasMigrated;
         var isChallenged = Math.Max(Followers.RivalEpoch, shard.Ballots[Term.Shard].Epoch - 1) >= Term.Start.Epoch;
-        if (!server.IsMaster || (isChallenged && !await RenewAsync(isForced: false)))
+        if (!(server.IsMaster || isReadOnly) || ((isChallenged || hasMigrated) && !await RenewAsync(isForced: false)))
         {
             if (!IsOver)
             {
                 _node.Host.Log(Rival is null ? "stepping down" : $"stepping down, because {Rival} has replaced this node");
                 await StepDownAsync();
+
+                // Even if the rival isn't known yet, it may lack this node's latest writes.
+                await (server.IsMaster && Rules.KeepsReplacedPrimary ? shard.Copy.MarkDivergedAsync() : Task.CompletedTask);
             }
 
             return;
         }
+
+        Term = Term with { IsReadOnly = _node.IsReadOnly = isReadOnly, LastWrite = hasMigrated ? Term.Start : Term.LastWrite };
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
         var floors = Followers.FindFloors(Term).Concat(Followers.FindDiskErrorFloors(Term)).ToList();
@@ -180,6 +201,10 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         Followers.Send(Term);
         shard.Problem = await OpenAsync(server, isRecorded);
     }
+
+    /// <summary>Returns whether the server follows a server outside the topology. It then stays the source for its own replicas.</summary>
+    private bool IsMigrating(ServerState server) => Rules.SupportsMigration && !server.IsMaster && server.Master != ShardRules.Nowhere
+        && !Followers.Statuses.Any(one => one.Address.IsAt(server.Master));
 
     /// <summary>Lets the server accept writes if that's safe, and returns the reason why it doesn't, or null.</summary>
     private async Task<string?> OpenAsync(ServerState server, bool isRecorded)
@@ -211,6 +236,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         }
 
         return server.HasDiskError ? DiskError
+            : Term.IsReadOnly ? "the primary is read-only because of a migration. To end that, run REPLICAOF NO ONE on it."
             : shard.Gate.RequiredReplicas is > 0 and var required && server.GoodReplicas < required
                 ? $"the primary rejects writes, because min-replicas-to-write requires {required} replicas"
             : null;

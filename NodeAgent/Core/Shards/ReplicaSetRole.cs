@@ -55,5 +55,5 @@ internal class ReplicaSetRole(Node node, ShardRules rules) : ShardRole(node, rul
         name == _node.Name || await _node.Peers.AskAsync(name, _node.CreateRequest()) is not null
             ? $"waiting for {name} to fail over"
             : $"the primary, {name}, stopped before it could fail over. Restore the previous size, or accept the loss of its latest "
-                + $"writes and run '{_node.Settings.Launcher} promote' on a replica.";
+                + $"writes and run '{_node.Settings.GetPromoteCommand()}' on a replica.";
 }

@@ -54,6 +54,12 @@ internal sealed class Shard
     /// <summary>Gets or sets the term of which this node is the primary, or null.</summary>
     public Term? Term { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether an operator has chosen another node's data over this one's.</summary>
+    public bool MustYield { get; set; }
+
+    /// <inheritdoc cref="CopyStatus.Wait"/>
+    public DataWait? Wait { get; set; }
+
     /// <summary>Gets the replica that this former primary is handing its role to, or null.</summary>
     public string? Successor { get => Node.Now < _successorExpiry ? field : null; private set; }
 
@@ -105,7 +111,9 @@ internal sealed class Shard
         var own = Voter.HandleAsync(request, canYield: true);
 
         // A node that a shrink is removing may have become the primary while this one was down.
-        var removed = Node.GetServers(Ballots.ServerCount).Skip(Node.Servers.Count);
+        var removed = Ballots.ServerCount > Node.Servers.Count
+            ? Node.GetServers(Math.Max(Ballots.ServerCount, Node.Shape.Servers)).Except(Node.Servers)
+            : [];
         string?[] named = [.. others, Ballots[request.Shard!].Primary, Copy.Source, .. removed];
         var replies = await Node.Peers.AskAsync(
             Rules.Members.Concat(Rules.Voters).Concat(named.OfType<string>()), request, request.Ballot is null ? null : SaveTimeout);
@@ -146,6 +154,7 @@ internal sealed class Shard
             Priority = Server?.Priority ?? 1,
             Successor = Successor,
             Term = state == CopyState.Primary ? Term : null,
+            Wait = state == CopyState.Standby ? Wait : null,
         };
     }
 }

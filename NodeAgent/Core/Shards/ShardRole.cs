@@ -16,7 +16,6 @@ internal class ShardRole : Role
     private readonly Standby _standby;
     private Primary? _primary;
     private Task<string?>? _handover;
-    private bool _mustYield;
     private bool _hasDeparted;
 
     /// <summary>The server's state when it was asked to shut down. It doesn't reply to the polls after that.</summary>
@@ -128,8 +127,9 @@ internal class ShardRole : Role
             _primary.Followers.Add(request.Sender);
         }
 
-        _mustYield |= isOwnShard && request.IsForced;
+        // The claim of a forced promotion can arrive after a partition has healed, when this node has accepted more writes.
         var copy = Shard.Describe();
+        Shard.MustYield |= isOwnShard && (request.IsChoice || (request.IsForced && copy.State == CopyState.Unresponsive));
         var canYield = !isOwnShard || copy.State is not (CopyState.Primary or CopyState.Candidate or CopyState.Unresponsive);
         var vote = Shard.Rules.Adjust(await (heartbeat ?? Shard.Voter.HandleAsync(request, canYield)), request.Sender);
         if (Shard.IsPromotedByHand || (isBehind && Shard.Copy.IsBehind))
@@ -159,9 +159,14 @@ internal class ShardRole : Role
 
     public override Task<CommandResult> LeaveAsync() => HandOverAsync(successor: null);
 
-    /// <summary>Hands the primary's role to a replica without losing writes. It succeeds at once if this node isn't the primary.</summary>
-    /// <param name="successor">The replica to prefer, or null.</param>
-    public async Task<CommandResult> HandOverAsync(string? successor) =>
+    public override CommandResult Demote()
+    {
+        Shard.MustYield = true;
+        _node.Changed.Raise();
+        return new(true, "");
+    }
+
+    public override async Task<CommandResult> HandOverAsync(string? successor) =>
         _primary is not { IsOver: false } primary ? new(true, $"{_node.Name} isn't the primary")
         : await StartHandover(primary, successor) is { } name ? new(true, $"{name} is the primary now")
         : new(false, $"{_node.Name} is still the primary, because no replica could take over");
@@ -214,7 +219,7 @@ internal class ShardRole : Role
     private async Task<Promotion?> LeadAsync(Promotion promotion)
     {
         var primary = _primary = new(Shard, promotion);
-        (_handover, _mustYield) = (null, false);
+        (_handover, Shard.MustYield) = (null, false);
         var term = primary.RunAsync();
         var nextAttempt = _node.Now;
         while (_node.IsActive && !primary.IsOver && !term.IsCompleted)
@@ -245,7 +250,9 @@ internal class ShardRole : Role
             && _node.Servers.All(name => primary.Followers.Statuses.Any(one => one.Name == name && one.IsReady)));
 
     private Task<string?> StartHandover(Primary primary, string? successor) =>
-        _handover is { IsCompleted: false } running ? running : _handover = HandOverAsync(primary, successor);
+        primary.Term.IsReadOnly ? Task.FromResult<string?>(null)
+        : _handover is { IsCompleted: false } running ? running
+        : _handover = HandOverAsync(primary, successor);
 
     private async Task<string?> HandOverAsync(Primary primary, string? successor)
     {
@@ -271,8 +278,9 @@ internal class ShardRole : Role
     /// <summary>Keeps the data of a replaced primary until an operator has chosen between the two.</summary>
     private async Task<Promotion?> AwaitOperatorAsync(string? rival)
     {
-        Shard.Problem = $"{rival} was promoted while {_node.Name} was the primary. "
-            + $"Run '{_node.Settings.Launcher} promote' on the one whose data you want to keep.";
+        Shard.Problem = $"{rival} was promoted while {_node.Name} was the primary. " + (_node.Settings.Local is null
+            ? $"Run '{_node.Settings.GetPromoteCommand()}' on the one whose data you want to keep."
+            : $"Run 'demote' on {_node.Name} to discard the writes that only it has.");
         _node.Host.Log(Shard.Problem);
         while (_node.IsActive)
         {
@@ -285,8 +293,9 @@ internal class ShardRole : Role
                 return promotion;
             }
 
-            if (await Shard.PollAsync(_mustYield ? Shard.Rules.DemotionCommands : []) is { IsMaster: false })
+            if (await Shard.PollAsync(Shard.MustYield ? Shard.Rules.DemotionCommands : []) is { IsMaster: false })
             {
+                await Shard.Copy.DiscardAsync();
                 break;
             }
 

@@ -11,7 +11,7 @@ internal abstract class ShardRules(Node node)
     public const string OnlyShard = "main";
 
     /// <summary>The master of a server that has none. Nothing listens on this port.</summary>
-    private static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
+    public static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
 
     /// <summary>Gets the data nodes of this node's shard.</summary>
     public virtual IReadOnlyList<string> Members => node.Servers;
@@ -33,6 +33,9 @@ internal abstract class ShardRules(Node node)
 
     /// <summary>Gets a value indicating whether a running primary that was replaced keeps its data until an operator decides.</summary>
     public virtual bool KeepsReplacedPrimary => false;
+
+    /// <summary>Gets a value indicating whether a migration can make the primary replicate from a server outside the topology.</summary>
+    public virtual bool SupportsMigration => false;
 
     /// <summary>Gets a value indicating whether a primary outside the shape hands over its role by itself.</summary>
     public virtual bool HandsOverWhenSurplus => true;

@@ -31,7 +31,7 @@ internal sealed class Standby(Shard shard)
     /// <summary>Runs until the server has been promoted, and returns the promotion. Returns null if the node stops first.</summary>
     public async Task<Promotion?> RunAsync()
     {
-        (shard.State, _waitingSince) = (CopyState.Standby, null);
+        (shard.State, shard.Wait, _waitingSince, _loggedReason) = (CopyState.Standby, null, null, null);
         while (_node.IsActive)
         {
             var changed = _node.Changed.Next;
@@ -69,15 +69,25 @@ internal sealed class Standby(Shard shard)
         if (PromotionRequest is { } request)
         {
             PromotionRequest = null;
-            var (promotion, message) = await _candidacy.ForceAsync();
+            var (promotion, message) = await _candidacy.ForceAsync(canReplaceRunning: shard.Copy.HasDiverged);
             _node.Host.Log(message);
             request.SetResult(new(promotion is not null, message));
             return promotion;
         }
 
+        // An operator can also discard a node's own writes by sending it REPLICAOF.
+        if (shard.Copy.HasDiverged && (shard.MustYield || server.Master != ShardRules.Nowhere))
+        {
+            await shard.Copy.DiscardAsync();
+        }
+
         var decision = term is null ? await _candidacy.SurveyAsync(Waited) : new Decision.Follow(term);
+        shard.Wait = decision is Decision.WaitForData wait ? new(wait.Nodes, wait.Best) : null;
         switch (decision)
         {
+            case Decision.Follow(var primary) when shard.Copy.HasDiverged:
+                Wait($"the node may have writes that {primary.Primary} lacks. To discard them, run REPLICAOF on {_node.Name}.");
+                return null;
             case Decision.Follow(var primary) when shard.Rules.CanFollow(primary):
                 (_waitingSince, _loggedReason) = (null, null);
                 await FollowAsync(primary, shard.Server ?? server);
@@ -87,13 +97,14 @@ internal sealed class Standby(Shard shard)
                 return null;
             case Decision.WaitForData(var nodes, var best):
                 Wait($"waiting for {_node.Peers.Describe(nodes)}, which may have the latest writes. To continue and accept their loss, "
-                    + $"run '{_node.Settings.Launcher} promote' on {best ?? "another node"}.");
+                    + $"run '{_node.Settings.GetPromoteCommand()}' on {best ?? "another node"}.");
                 return null;
             case Decision.Wait(var reason):
                 Wait(reason);
                 return null;
             default:
                 _waitingSince ??= _node.Now;
+                LogOnce("asking for votes");
                 return _node.IsActive ? await _candidacy.ClaimAsync((Decision.Claim)decision, Waited) : null;
         }
     }
@@ -101,9 +112,9 @@ internal sealed class Standby(Shard shard)
     private void Wait(string reason)
     {
         _waitingSince ??= _node.Now;
-        if (Waited >= LongWait && reason != _loggedReason)
+        if (Waited >= LongWait)
         {
-            _node.Host.Log(_loggedReason = reason);
+            LogOnce(reason);
         }
 
         // Without automatic failover, a synchronized replica keeps serving reads until its primary returns.
@@ -112,9 +123,18 @@ internal sealed class Standby(Shard shard)
         _node.Host.ReportPrimary(null);
     }
 
+    private void LogOnce(string reason)
+    {
+        if (reason != _loggedReason)
+        {
+            _node.Host.Log(_loggedReason = reason);
+        }
+    }
+
     private async Task FollowAsync(Term term, ServerState server)
     {
         var copy = shard.Copy;
+        _node.IsReadOnly = term.IsReadOnly;
         copy.Hear(term);
         if (copy.Followed?.Id != term.Id || _attachedKey != term.Key || !shard.Rules.IsAttached(term, server))
         {

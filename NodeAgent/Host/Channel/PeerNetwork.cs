@@ -7,10 +7,12 @@ namespace NodeAgent.Host.Channel;
 
 /// <summary>Connects the core to the other agents, in both directions. It's used on the core's thread.</summary>
 /// <param name="identity">This node's identity.</param>
-/// <param name="port">The port on which the peers listen.</param>
+/// <param name="getPort">Returns the port on which a node's agent listens.</param>
 /// <param name="resolve">Looks up the addresses of a node.</param>
 /// <param name="hints">The saved addresses, or null if only the results of lookups can be used.</param>
-internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task<IPAddress[]>> resolve, AddressHints? hints) : IDisposable
+internal sealed class PeerNetwork(
+    Identity identity, Func<string, int> getPort, Func<string, Task<IPAddress[]>> resolve, AddressHints? hints)
+    : IDisposable
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
 
@@ -53,7 +55,7 @@ internal sealed class PeerNetwork(Identity identity, int port, Func<string, Task
         if (!_links.TryGetValue(node, out var link))
         {
             var addresses = new PeerAddresses(hints?.Get(node), () => resolve(node), address => hints?.Set(node, address));
-            _links[node] = link = new(node, port, identity, addresses, name => _agent?.OnDisconnected(name));
+            _links[node] = link = new(node, getPort(node), identity, addresses, name => _agent?.OnDisconnected(name));
         }
 
         return link;

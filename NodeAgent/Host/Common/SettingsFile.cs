@@ -3,7 +3,7 @@ using NodeAgent.Core.Settings;
 
 namespace NodeAgent.Host.Common;
 
-/// <summary>Reads the settings that the launcher unpacks.</summary>
+/// <summary>Reads the settings that the launcher unpacks, or that an AppHost writes.</summary>
 internal static class SettingsFile
 {
     /// <summary>Reads settings.json in a directory.</summary>
@@ -12,7 +12,7 @@ internal static class SettingsFile
     {
         var path = Path.Combine(directory, "settings.json");
         var settings = RecordJson.Read(File.ReadAllBytes(path), new AgentSettings { Kind = NodeKind.Standalone, Topology = "" });
-        return settings is { Topology.Length: > 0, Command.Count: > 0 }
+        return settings is { Topology.Length: > 0 } and ({ Command.Count: > 0 } or { Local: not null })
             ? settings
             : throw new StartException($"{path} is invalid. Publish the topology again.");
     }

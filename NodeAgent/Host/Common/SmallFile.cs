@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 
 namespace NodeAgent.Host.Common;
@@ -6,6 +7,8 @@ namespace NodeAgent.Host.Common;
 /// <summary>Reads and writes files that fit in memory.</summary>
 internal static class SmallFile
 {
+    private const FileShare AllSharing = FileShare.ReadWrite | FileShare.Delete;
+
     public static bool IsFailure(Exception exception) => exception is IOException or UnauthorizedAccessException;
 
     /// <summary>Returns the text of a file without surrounding white space, or null if it can't be read.</summary>
@@ -47,7 +50,7 @@ internal static class SmallFile
         var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
         var temporary = path + ".new";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-        if (isPrivate)
+        if (isPrivate && !OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
@@ -56,10 +59,11 @@ internal static class SmallFile
         using (var file = new FileStream(temporary, options))
         {
             file.Write(contents);
-            if (isDurable)
-            {
-                Sync((int)file.SafeFileHandle.DangerousGetHandle(), temporary);
-            }
+        }
+
+        if (isDurable)
+        {
+            Sync(temporary);
         }
 
         File.Move(temporary, path, overwrite: true);
@@ -72,6 +76,18 @@ internal static class SmallFile
     /// <summary>Makes the contents of a file, or the entries of a directory, survive a power failure.</summary>
     public static void Sync(string path)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            // .NET can't open a directory.
+            using var handle = Directory.Exists(path) ? null : File.OpenHandle(path, access: FileAccess.Write, share: AllSharing);
+            if (handle is not null)
+            {
+                RandomAccess.FlushToDisk(handle);
+            }
+
+            return;
+        }
+
         var file = Libc.Open(path, Libc.CloseOnExec, 0);
         if (file < 0)
         {
@@ -89,6 +105,7 @@ internal static class SmallFile
     }
 
     /// <summary>Flushes a file or a directory. Some network file systems don't support that, which isn't a failure.</summary>
+    [SupportedOSPlatform("linux")]
     private static void Sync(int file, string path)
     {
         if (Libc.Sync(file) != 0 && Marshal.GetLastPInvokeError() is not (Libc.InvalidArgument or Libc.NotSupported))

@@ -29,7 +29,7 @@ internal static class HealthProbe
             report = Read(directory);
         }
 
-        if (report?.Age > FrozenTime)
+        if (report?.Age > FrozenTime && OperatingSystem.IsLinux())
         {
             _ = Libc.Kill(report.Process, Libc.KillSignal);
             return "the agent stopped responding, so it was killed to restart the node";

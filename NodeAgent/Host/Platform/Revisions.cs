@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Host.Common;
 
@@ -22,6 +23,7 @@ internal enum Succession
 /// resumes if its successor dies. The file <c>revisions</c> lists all revisions, oldest first. Each has three files in <c>.revisions</c>:
 /// NAME.sh, NAME.alive (locked while its container runs) and NAME.started. The owner of the directory locks <c>in-use</c>.
 /// </remarks>
+[SupportedOSPlatform("linux")]
 internal sealed class Revisions(string root, string revision)
 {
     /// <summary>The permissions of a lock file before the umask applies, which are 0666.</summary>

@@ -20,9 +20,16 @@ internal sealed class LocalServer
     /// <param name="secrets">The node's secrets.</param>
     /// <param name="environment">Returns the value of an environment variable.</param>
     /// <param name="path">The path of the configuration file.</param>
+    /// <param name="command">The server's executable and arguments, which include that path.</param>
     /// <param name="log">Writes a message to the node's log.</param>
     /// <exception cref="StartException">A password or a certificate is invalid.</exception>
-    public LocalServer(AgentSettings settings, NodeSecrets secrets, Func<string, string?> environment, string path, Action<string> log)
+    public LocalServer(
+        AgentSettings settings,
+        NodeSecrets secrets,
+        Func<string, string?> environment,
+        string path,
+        IReadOnlyList<string> command,
+        Action<string> log)
     {
         (_path, _log) = (path, log);
         var configured = new ServerSettings(settings);
@@ -33,8 +40,8 @@ internal sealed class LocalServer
             ? RedisCommand.Create("AUTH", Credentials.AgentUser, secrets.DeriveText(Credentials.AgentUser))
             : secrets.Password is { } password ? RedisCommand.Create("AUTH", password) : null;
         var tls = settings.UsesTls || settings.PeerTlsPort != 0 ? PrepareTls(settings, secrets, environment, log) : null;
-        Client = new(settings.Port, authenticate, names, tls);
-        Process = new(settings.Command);
+        Client = new(settings.Local?.DirectPorts.Server ?? settings.Port, authenticate, names, tls);
+        Process = new(command);
     }
 
     public ServerClient Client { get; }
@@ -46,7 +53,7 @@ internal sealed class LocalServer
     {
         try
         {
-            SmallFile.WritePrivate(_path, _configuration.Render(address, coreLines));
+            _configuration.Write(_path, address, coreLines);
         }
         catch (Exception exception) when (SmallFile.IsFailure(exception))
         {
@@ -55,17 +62,40 @@ internal sealed class LocalServer
         }
 
         var logFile = _logPath is null ? null : new LogFile(_logPath);
-        var exit = await Process.RunAsync(_path);
+        var exit = await Process.RunAsync();
         Client.Disconnect();
         return exit with { Output = exit.Output + logFile?.ReadTail() };
+    }
+
+    /// <summary>Asks the server to shut down, or kills it. Windows has no signal for the former.</summary>
+    public void Stop(bool kill)
+    {
+        if (kill)
+        {
+            Process.Kill();
+        }
+        else if (!OperatingSystem.IsWindows())
+        {
+            Process.Terminate();
+        }
+        else
+        {
+            _ = Client.SendAsync([RedisCommand.Create("SHUTDOWN")], Node.ReplyTimeout);
+        }
     }
 
     /// <summary>Writes the PEM files, and returns what the agent needs to connect, or null if it connects without TLS.</summary>
     private static ServerTls? PrepareTls(AgentSettings settings, NodeSecrets secrets, Func<string, string?> environment, Action<string> log)
     {
+        var generated = new ServerSettings(settings with { UserConfiguration = [] });
+        if (settings.Local is not null)
+        {
+            // The AppHost has written the files.
+            return new(new(File.ReadAllText(generated.Get("tls-ca-cert-file")!), Identity: ""), "localhost", log);
+        }
+
         var hasKeyPassword = new ServerSettings(settings).Get("tls-key-file-pass") is not null;
         var files = settings.UsesTls ? TlsFiles.Read(environment, hasKeyPassword) : TlsFiles.Derive(secrets);
-        var generated = new ServerSettings(settings with { UserConfiguration = [] });
         files.Write(Path.GetDirectoryName(generated.Get("tls-ca-cert-file")) ?? "/tmp/tls");
         return settings.UsesTls ? new(files, settings.Topology, log) : null;
     }

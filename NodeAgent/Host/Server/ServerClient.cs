@@ -53,9 +53,9 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// A successful connection isn't enough, because a proxy accepts connections even if the server is down. The probe doesn't
     /// authenticate, because the address might belong to an unrelated server.
     /// </remarks>
-    public async Task<bool> ProbeAsync(IPAddress address)
+    public async Task<bool> ProbeAsync(IPAddress address, int peerPort)
     {
-        using var connection = new ServerConnection(token => ConnectAsync(new($"{address}", port), token), authenticate: null, names);
+        using var connection = new ServerConnection(token => ConnectAsync(new($"{address}", peerPort), token), authenticate: null, names);
         return await connection.SendAsync([RedisCommand.Create("PING")], ProbeTimeout) is not null;
     }
 

@@ -15,6 +15,25 @@ internal sealed class ServerConfiguration(AgentSettings settings, NodeSecrets se
     public static string GetPath(string? machine, string? zone) =>
         machine is null ? "/tmp/node.conf" : $"/tmp/placement/{machine}/{zone ?? "-"}/node.conf";
 
+    /// <summary>Writes the file. If the user has configured an ACL file, also writes a copy of that with the node's own users.</summary>
+    /// <remarks>A server rejects a configuration that has both an ACL file and users.</remarks>
+    public void Write(string path, NodeAddress address, IReadOnlyList<string> coreLines)
+    {
+        var (text, configured) = (Render(address, coreLines), new ServerSettings(settings));
+        if (settings.Kind != NodeKind.Raft && configured.Get("aclfile") is { Length: > 0 } aclFile)
+        {
+            var lines = text.Split('\n').ToLookup(line => line.StartsWith("user ", StringComparison.Ordinal));
+            var users = File.ReadAllLines(Path.Combine(configured.Get("dir") ?? "", aclFile)).Concat(lines[true])
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .DistinctBy(words => words.ElementAtOrDefault(1))
+                .Select(words => string.Join(' ', words) + "\n");
+            SmallFile.WritePrivate($"{path}.acl", string.Concat(users));
+            text = string.Join('\n', [.. lines[false], $"aclfile {ServerSettings.Quote($"{path}.acl")}", ""]);
+        }
+
+        SmallFile.WritePrivate(path, text);
+    }
+
     /// <summary>Returns the text of the file, which ends with the core's lines.</summary>
     public string Render(NodeAddress address, IReadOnlyList<string> coreLines)
     {

@@ -1,12 +1,14 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 using NodeAgent.Core;
 using NodeAgent.Host.Common;
 
 namespace NodeAgent.Host.Server;
 
-/// <summary>Runs the server as a child process, and copies its output to the container's log.</summary>
+/// <summary>Runs the server as a child process, and copies its output to the node's log.</summary>
 internal sealed class ServerProcess(IReadOnlyList<string> command)
 {
     /// <summary>The exit code with which a shell reports a command that it can't run.</summary>
@@ -28,15 +30,19 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
     private volatile Process? _process;
     private bool _isExiting;
 
-    public async Task<ServerExit> RunAsync(string configurationPath)
+    public async Task<ServerExit> RunAsync()
     {
-        var start = new ProcessStartInfo(command[0], [configurationPath, .. command.Skip(1)])
+        var start = new ProcessStartInfo(command[0], command.Skip(1))
         {
             UseShellExecute = false,
-            KillOnParentExit = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
+        {
+            start.KillOnParentExit = true;
+        }
+
         Process process;
         try
         {
@@ -66,11 +72,21 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
         }
     }
 
-    public void Stop(bool kill)
+    /// <summary>Sends SIGTERM, which makes the server save its data and exit.</summary>
+    [UnsupportedOSPlatform("windows")]
+    public void Terminate()
     {
         if (_process is { HasExited: false } process)
         {
-            _ = Libc.Kill(process.Id, kill ? Libc.KillSignal : Libc.TerminateSignal);
+            _ = process.SafeHandle.Signal(PosixSignal.SIGTERM);
+        }
+    }
+
+    public void Kill()
+    {
+        if (_process is { HasExited: false } process)
+        {
+            process.Kill();
         }
     }
 
@@ -85,7 +101,7 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
 
         try
         {
-            Stop(kill: true);
+            Kill();
             _ = _process?.WaitForExit(KillTimeout);
         }
         catch (InvalidOperationException)

@@ -10,5 +10,7 @@ internal sealed class ReplicationRules(Node node) : ShardRules(node)
 
     public override bool FailsOver => false;
 
+    public override bool SupportsMigration => true;
+
     public override bool KeepsReplacedPrimary { get; } = node.Settings.AvailabilityAfter is null;
 }

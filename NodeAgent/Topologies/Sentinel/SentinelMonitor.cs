@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using RedisLib;
@@ -26,6 +29,8 @@ internal sealed class SentinelMonitor(Node node)
     private TimeSpan? _resetAt;
     private string? _resetFor;
     private TimeSpan _termSeenAt;
+    private Task<List<NodeStatus>>? _survey;
+    private bool _isIntroduced;
 
     /// <summary>Gets the time at which the monitored server last replied to the sentinel as a master, or null.</summary>
     public TimeSpan? LastPong { get; private set; }
@@ -37,7 +42,7 @@ internal sealed class SentinelMonitor(Node node)
 
     private int Quorum => (node.Sentinels.Count / 2) + 1;
 
-    /// <summary>Returns the host of the replica that should replace a term's primary because someone asked for it, or null.</summary>
+    /// <summary>Returns the endpoint of the replica that someone has asked to replace a term's primary, or null.</summary>
     public string? GetSelected(Term term) => _selection is var (primary, replica) && primary == Announce(term.Address) ? replica : null;
 
     /// <summary>Takes one step, and returns the reason why the sentinel isn't ready, or null.</summary>
@@ -66,7 +71,7 @@ internal sealed class SentinelMonitor(Node node)
         LastPong = master["role-reported"] == "master" ? sentAt - TimeSpan.FromMilliseconds(master.GetNumber("last-ok-ping-reply")) : null;
         _requestedAt = master.HasFlag("force_failover") ? _requestedAt ?? node.Now : null;
         _selection = _requestedAt is not null && replicas.Find(one => one.HasFlag("promoted")) is { } selected
-            ? (master.Endpoint, selected.Endpoint.Host)
+            ? (master.Endpoint, $"{selected.Endpoint}")
             : null;
         if (term is null)
         {
@@ -89,10 +94,15 @@ internal sealed class SentinelMonitor(Node node)
             await node.RunAsync(Configure());
         }
 
+        await IntroduceAsync(master, peers);
         var isComplete = term.Replicas.All(one => replicas.Exists(known => known.Endpoint == Announce(one)));
         await RediscoverAsync(term, master, replicas, isComplete);
         return quorum.IsError ? $"{quorum}" : isComplete ? null : "the sentinel hasn't discovered all replicas yet";
     }
+
+    /// <summary>Returns a sentinel's ID. It follows from the name, so that the others recognize the sentinel at a new address.</summary>
+    [SuppressMessage("Security", "CA5350", Justification = "The hash only provides 40 hexadecimal digits.")]
+    public static string GetId(string sentinel) => Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(sentinel)));
 
     /// <summary>Returns whether a peer is unreachable. While a connection attempt hangs, it isn't flagged as disconnected.</summary>
     private static bool IsGone(Instance peer) => peer.HasFlag("disconnected") || peer.HasFlag("s_down");
@@ -119,6 +129,23 @@ internal sealed class SentinelMonitor(Node node)
             node.Host.Log($"monitoring {term.Primary}");
             _resetAt = node.Now;
         }
+    }
+
+    /// <summary>Introduces the other sentinels once after a start. Their own hello messages would take up to two seconds.</summary>
+    private async Task IntroduceAsync(Instance master, List<Instance> known)
+    {
+        if (_isIntroduced || !(_survey ??= node.Peers.AskAsync(node.Sentinels, node.CreateRequest())).IsCompleted)
+        {
+            return;
+        }
+
+        _isIntroduced = true;
+        RedisCommand[] hellos =
+        [
+            .. (await _survey).Where(peer => !known.Exists(one => one["runid"] == GetId(peer.Name)))
+                .Select(peer => CreateHello(Announce(peer.Address), GetId(peer.Name), master.Endpoint, master.GetNumber("config-epoch"))),
+        ];
+        await (hellos.Length > 0 ? node.RunAsync(hellos) : Task.CompletedTask);
     }
 
     /// <summary>Makes the sentinel switch to a primary, and publish <c>+switch-master</c>.</summary>
@@ -168,8 +195,9 @@ internal sealed class SentinelMonitor(Node node)
     }
 
     /// <summary>Returns the message with which another sentinel introduces itself and its configuration.</summary>
-    private RedisCommand CreateHello(Instance sender, RedisEndpoint primary, long epoch) => RedisCommand.Create(
-        "PUBLISH",
-        "__sentinel__:hello",
-        $"{sender.Endpoint.Host},{sender.Endpoint.Port},{sender["runid"]},{epoch},{_service},{primary.Host},{primary.Port},{epoch}");
+    private RedisCommand CreateHello(Instance sender, RedisEndpoint primary, long epoch) =>
+        CreateHello(sender.Endpoint, sender["runid"], primary, epoch);
+
+    private RedisCommand CreateHello(RedisEndpoint sender, string id, RedisEndpoint primary, long epoch) => RedisCommand.Create(
+        "PUBLISH", "__sentinel__:hello", $"{sender.Host},{sender.Port},{id},{epoch},{_service},{primary.Host},{primary.Port},{epoch}");
 }

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Core.Shards;
@@ -27,16 +25,12 @@ internal sealed class SentinelRole : Role
 
     public override Task<IReadOnlyList<string>> PrepareAsync()
     {
-        // The ID follows from the name, so that the other sentinels recognize this one at a new address.
-#pragma warning disable CA5350 // The hash only provides 40 hexadecimal digits.
-        var id = Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(_node.Name)));
-#pragma warning restore CA5350
         var address = Instance.Announce(_node.Host.Address, _node.Settings);
         var usesNames = Instance.UsesNames(_node.Settings) ? "yes" : "no";
         return Task.FromResult<IReadOnlyList<string>>(
         [
             SentinelUser.Create(_node, "+sentinel|is-master-down-by-addr"),
-            $"sentinel myid {id}",
+            $"sentinel myid {SentinelMonitor.GetId(_node.Name)}",
             $"sentinel announce-ip {address.Host}",
             $"sentinel announce-port {address.Port}",
             $"sentinel resolve-hostnames {usesNames}",

@@ -86,7 +86,7 @@ public sealed class ContainerRunTests
     public async Task The_test_kit_kills_or_pauses_a_master_container_and_recovers_it(bool isPaused)
     {
         await using var application = await KitApplication.StartAsync(app =>
-            app.AddRedisSentinel("cache").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithRuntime(RedisRuntime.Container));
+            app.AddRedisSentinel("cache").WithTestImage().WithRuntime(RedisRuntime.Container));
         var cache = application.Topology("cache");
         var lost = await cache.PrimaryAsync();
 

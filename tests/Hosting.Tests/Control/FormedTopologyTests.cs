@@ -55,10 +55,10 @@ public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode,
     }
 
     public sealed class Replication(SharedTopology shared)
-        : FormedTopologyTests(shared, RedisMode.MasterReplica, "3 of 3 up, master cache-1");
+        : FormedTopologyTests(shared, RedisMode.MasterReplica, "3 of 3 up, primary cache-1");
 
-    public sealed class Sentinel(SharedTopology shared) : FormedTopologyTests(shared, RedisMode.Sentinel, "6 of 6 up, master cache-1");
+    public sealed class Sentinel(SharedTopology shared) : FormedTopologyTests(shared, RedisMode.Sentinel, "6 of 6 up, primary cache-1");
 
     public sealed class Cluster(SharedTopology shared)
-        : FormedTopologyTests(shared, RedisMode.Cluster, "6 of 6 up, masters cache-1, cache-2, cache-3");
+        : FormedTopologyTests(shared, RedisMode.Cluster, "6 of 6 up, primaries cache-1, cache-2, cache-3");
 }

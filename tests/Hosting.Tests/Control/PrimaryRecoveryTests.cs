@@ -3,7 +3,6 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Lifecycle;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Dashboard.Commands;
-using RedisTopologies.Hosting.Planning.Files;
 using TestServers;
 
 namespace Hosting.Tests.Control;
@@ -61,11 +60,38 @@ public sealed class PrimaryRecoveryTests
         await application.WaitForRoleAsync(await RestartStaleReplicaFirstAsync(application), "master");
     }
 
-    [Theory]
-    [InlineData(RedisMode.Sentinel)]
-    [NightlyData(RedisMode.Cluster)]
-    public async Task A_stopping_primary_hands_over_or_else_keeps_its_lagging_replica_from_being_promoted(RedisMode mode)
+    [Fact]
+    public async Task A_stopping_Sentinel_primary_hands_over()
     {
+        await using var application = await StartAsync(RedisMode.Sentinel);
+        var replica = GetReplica(application);
+        await application.RunAsync(Primary, "SET", Key, "new");
+
+        await application.ExecuteAsync(Primary, KnownResourceCommands.StopCommand);
+
+        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription(replica)!.Role);
+        Assert.Equal("new", await GetAsync(application));
+    }
+
+    [Fact]
+    public async Task The_users_of_an_ACL_file_work_beside_those_of_the_agents()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = Path.Combine(directory.Path, "users.acl");
+        await File.WriteAllTextAsync(file, "user reader on >secret ~* +get\n");
+        await using var application =
+            await StartAsync(RedisMode.MasterReplica, topology => topology.WithRedisConfiguration("aclfile", file));
+
+        await application.ExecuteAsync("cache", "fail-over");
+
+        Assert.Equal("OK", (await application.RunAsync("cache-2", "AUTH", "reader", "secret")).AsString());
+    }
+
+    [Fact]
+    [Trait("Tier", "Nightly")]
+    public async Task A_stopping_cluster_primary_hands_over_or_else_keeps_its_lagging_replica_from_being_promoted()
+    {
+        var mode = RedisMode.Cluster;
         await using var application = await StartAsync(mode, topology => topology.WithRedisConfiguration("shutdown-timeout", "0"));
         var replica = GetReplica(application);
         await application.ExecuteAsync(replica, CommandNames.Pause);
@@ -105,41 +131,15 @@ public sealed class PrimaryRecoveryTests
     [Fact]
     public async Task A_replica_is_not_healthy_or_promotable_until_it_has_saved_its_data()
     {
-        await using var application = await StartAsync(RedisMode.Sentinel);
+        await using var application = await StartAsync(RedisMode.Cluster);
         var replica = GetReplica(application);
         await KeepUnsavedAsync(application, replica);
-        await AssertClosedAsync(application, replica, RedisMode.Sentinel);
+        await AssertClosedAsync(application, replica, RedisMode.Cluster);
 
         await application.ExecuteAsync(Primary, CommandNames.Kill);
         var error = await Assert.ThrowsAsync<RedisAdministrationException>(
             () => GetController(application).ForceFailOverAsync(node: null, application.Deadline));
         Assert.Contains("until it has saved its data", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_primary_without_its_data_waits_for_a_saving_replica_that_stops_responding()
-    {
-        await using var application = await StartAsync(RedisMode.MasterReplica);
-        var (replica, observer) = (GetReplica(application), GetController(application).Observer);
-        await application.RunAsync(Primary, "SET", Key, "new");
-        await application.RunAsync(Primary, "CONFIG", "SET", "appendonly", "no");
-        await KeepUnsavedAsync(application, replica);
-        await application.ExecuteAsync(Primary, CommandNames.Kill);
-
-        // Wait for two polls before pausing the replica, so that the controller has observed its unfinished AOF rewrite.
-        var start = application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
-        await application.WaitForStateAsync(Primary, KnownResourceStates.Starting);
-        await observer.NextAsync(Timeout.InfiniteTimeSpan, application.Deadline);
-        await observer.NextAsync(Timeout.InfiniteTimeSpan, application.Deadline);
-        await application.ExecuteAsync(replica, CommandNames.Pause);
-        await Eventually.Is(() => application.Report.Contains($"until its replica {replica} responds", StringComparison.Ordinal));
-
-        // Turning off the AOF ends the rewrite.
-        await application.ExecuteAsync(replica, CommandNames.Resume);
-        await application.RunAsync(replica, "CONFIG", "SET", "appendonly", "no");
-        await start;
-        await application.WaitForRoleAsync(Primary, "replica");
-        Assert.Equal("new", await GetAsync(application));
     }
 
     [Fact]
@@ -166,30 +166,6 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
-    public async Task A_forced_failover_chooses_a_replica_that_has_saved_its_data()
-    {
-        await using var application = await StartAsync(RedisMode.MasterReplica, replicas: 2);
-        await KeepUnsavedAsync(application, "cache-2");
-        await WaitAsync(application, now => now.Nodes.Count(node => node.Problem is not null) == 1);
-
-        await application.ExecuteAsync(Primary, CommandNames.Kill);
-        await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
-
-        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription("cache-3")!.Role);
-    }
-
-    [Fact]
-    public async Task A_stopped_replica_is_saved_as_stale_immediately()
-    {
-        using var data = new TemporaryDirectory();
-        await using var application = await StartAsync(RedisMode.MasterReplica, topology => topology.WithDataDirectory(data.Path));
-
-        await application.ExecuteAsync(GetReplica(application), KnownResourceCommands.StopCommand);
-
-        Assert.Equal([Primary], PersistedState.Parse(await File.ReadAllTextAsync(Path.Combine(data.Path, "topology.json"))).Current);
-    }
-
-    [Fact]
     public async Task A_restarted_replica_that_denies_CONFIG_can_still_be_promoted()
     {
         await using var application = await StartAsync(RedisMode.Cluster, topology => topology
@@ -203,59 +179,6 @@ public sealed class PrimaryRecoveryTests
         await application.ExecuteAsync(Primary, CommandNames.Kill);
 
         await application.WaitForRoleAsync(replica, "master");
-    }
-
-    [Fact]
-    public async Task A_sentinel_that_missed_the_end_of_a_handover_gets_its_detection_time_back()
-    {
-        await using var application = await StartAsync(RedisMode.Sentinel);
-        var topology = application.Services.Running("cache").Plan.Resource;
-        var (service, normal) = (topology.ServiceName!, (long)topology.Settings.DownAfter.TotalMilliseconds);
-
-        await application.RunAsync("cache-sentinel-1", "SENTINEL", "SET", service, "down-after-milliseconds", normal + 20_000);
-
-        await Eventually.Is(async () => (await application.RunAsync("cache-sentinel-1", "SENTINEL", "MASTER", service))
-            .AsMap()["down-after-milliseconds"].AsString() == $"{normal}");
-    }
-
-    [Fact]
-    public async Task A_restarted_primary_rejects_writes_while_a_sentinel_is_replacing_it()
-    {
-        await using var application = await StartAsync(RedisMode.Sentinel, topology => topology.WithFailoverTimes(TimeSpan.FromMinutes(1)));
-        const string Sentinel = "cache-sentinel-1";
-        var service = application.Services.Running("cache").Plan.Resource.ServiceName!;
-
-        // Start a failover that can't finish, by making the sentinel send an unknown command instead of SLAVEOF.
-        await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "rename-command", "SLAVEOF", "NONE", "failover-timeout", 600_000);
-        await application.RunAsync(Sentinel, "SENTINEL", "FAILOVER", service);
-        await application.ExecuteAsync(Primary, CommandNames.Kill);
-        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
-
-        await WaitAsync(application, now => now.ProblemText.Contains("rejects writes", StringComparison.Ordinal));
-        await AssertRejectsWritesAsync(application, Primary);
-
-        await application.RunAsync(Sentinel, "SENTINEL", "SET", service, "failover-timeout", 1);
-        await WaitUntilHealthyAsync(application);
-        await application.RunAsync(Primary, "SET", Key, "new");
-    }
-
-    [Fact]
-    public async Task A_restarted_primary_rejects_writes_until_a_majority_of_the_sentinels_respond()
-    {
-        await using var application = await StartAsync(RedisMode.Sentinel);
-        string[] majority = ["cache-sentinel-1", "cache-sentinel-2"];
-        await Task.WhenAll(majority.Select(sentinel => StopAsync(application, sentinel)));
-        await application.ExecuteAsync(Primary, CommandNames.Kill);
-        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
-
-        // Wait until the remaining sentinel reports only its missing peers, which shows that it considers the primary healthy.
-        await WaitAsync(application, now => now.ProblemText.Contains("rejects writes", StringComparison.Ordinal)
-            && now.Nodes.Any(node => node is { Role: NodeRole.Sentinel, Problem: var problem }
-                && problem?.Contains("other sentinels", StringComparison.Ordinal) == true));
-        await AssertRejectsWritesAsync(application, Primary);
-
-        await Task.WhenAll(majority.Select(sentinel => application.ExecuteAsync(sentinel, KnownResourceCommands.StartCommand)));
-        await Eventually.Is(async () => (await application.RunAsync(Primary, "SET", Key, "new")).AsString() == "OK");
     }
 
     [Fact]
@@ -275,34 +198,20 @@ public sealed class PrimaryRecoveryTests
         await Eventually.Is(async () => (await application.RunAsync(Primary, "SET", Key, "new")).AsString() == "OK");
     }
 
-    [Fact]
-    public async Task The_successor_is_saved_before_it_is_promoted()
-    {
-        using var data = new TemporaryDirectory();
-        await using var application = await StartAsync(RedisMode.Sentinel, topology => topology.WithDataDirectory(data.Path));
-        var replica = GetReplica(application);
-
-        var failover = application.ExecuteAsync("cache", "fail-over");
-        await Eventually.Is(async () => (await application.RunAsync(replica, "ROLE")).AsArray()[0].AsString() == "master");
-
-        Assert.Equal(replica, PersistedState.Parse(await File.ReadAllTextAsync(Path.Combine(data.Path, "topology.json"))).Master);
-        await failover;
-    }
-
     internal static async Task AssertRejectsWritesAsync(TestApplication application, string node) => Assert.Contains(
         "NOREPLICAS",
         (await Assert.ThrowsAnyAsync<RedisException>(() => application.RunAsync(node, "SET", Key, "lost"))).Message,
         StringComparison.Ordinal);
 
     private static Task<TestApplication> StartAsync(
-        RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null, int replicas = 1) =>
+        RedisMode mode, Action<IResourceBuilder<RedisTopologyResource>>? configure = null) =>
         TestApplication.StartAsync(builder =>
         {
             IResourceBuilder<RedisTopologyResource> topology = mode switch
             {
-                RedisMode.Sentinel => builder.AddRedisSentinel("cache", replicas),
+                RedisMode.Sentinel => builder.AddRedisSentinel("cache", replicas: 1),
                 RedisMode.Cluster => builder.AddRedisCluster("cache"),
-                _ => builder.AddRedisReplication("cache", replicas),
+                _ => builder.AddRedisReplication("cache", replicas: 1),
             };
             configure?.Invoke(topology);
             return topology.WithRuntime(RedisRuntime.Process).WithRedisConfiguration("enable-debug-command", "local");
@@ -324,6 +233,7 @@ public sealed class PrimaryRecoveryTests
         var replica = GetReplica(application);
         await StopAsync(application, replica);
         await application.RunAsync(Primary, "SET", Key, "new");
+        await WaitUntilRecordedAsync(application, replica);
         await application.ExecuteAsync(Primary, CommandNames.Kill);
         await application.ExecuteAsync(replica, KnownResourceCommands.StartCommand);
         return replica;
@@ -332,12 +242,12 @@ public sealed class PrimaryRecoveryTests
     /// <summary>Forces a full synchronization, and keeps the replica from finishing the rewrite that follows it.</summary>
     private static async Task KeepUnsavedAsync(TestApplication application, string replica)
     {
-        await application.RunAsync(Primary, "MSET", "a", 1, "b", 2);
+        await application.RunAsync(Primary, "MSET", $"{Key}a", 1, $"{Key}b", 2);
         await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
         await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
         await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
         await application.WaitForPropertyAsync(
-            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its data", StringComparison.Ordinal) == true);
+            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its", StringComparison.Ordinal) == true);
     }
 
     private static async Task StopAsync(TestApplication application, string node)
@@ -356,10 +266,21 @@ public sealed class PrimaryRecoveryTests
         await GetController(application).WaitForStateAsync(condition, Eventually.DefaultDeadline, application.Deadline),
         GetController(application).Description!.ProblemText);
 
+    /// <summary>Waits until a sentinel's agent has saved that a replica has missed writes. Other topologies need no such record.</summary>
+    private static Task WaitUntilRecordedAsync(TestApplication application, string replica)
+    {
+        var plan = application.Services.Running("cache").Plan;
+        return Eventually.Is(() => plan.Sentinels.All(sentinel =>
+            File.ReadAllText($"{plan.Directory.GetNodePath(sentinel.Name)}/ballots-v1").Contains(replica, StringComparison.Ordinal)));
+    }
+
+    /// <summary>Asserts that Redis can't promote a replica. Sentinels never can, because only agents change roles.</summary>
     private static Task AssertClosedAsync(TestApplication application, string replica, RedisMode mode)
     {
-        var (name, value) = mode == RedisMode.Sentinel ? ("replica-priority", "0") : ("cluster-replica-no-failover", "yes");
-        return Eventually.Is(async () => (await application.RunAsync(replica, "CONFIG", "GET", name)).AsMap()[name].AsString() == value);
+        const string Setting = "cluster-replica-no-failover";
+        return Eventually.Is(async () => mode == RedisMode.Sentinel
+            ? (await application.RunAsync(replica, "ROLE")).AsArray()[0].AsString() == "slave"
+            : (await application.RunAsync(replica, "CONFIG", "GET", Setting)).AsMap()[Setting].AsString() == "yes");
     }
 
     private static async Task<string> GetAsync(TestApplication application)

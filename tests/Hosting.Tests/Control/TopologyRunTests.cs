@@ -11,9 +11,9 @@ public sealed class TopologyRunTests
 {
     public static TheoryData<RedisMode, string> Modes => new()
     {
-        { RedisMode.MasterReplica, "3 of 3 up, master cache-1" },
-        { RedisMode.Sentinel, "6 of 6 up, master cache-1" },
-        { RedisMode.Cluster, "6 of 6 up, masters cache-1, cache-2, cache-3" },
+        { RedisMode.MasterReplica, "3 of 3 up, primary cache-1" },
+        { RedisMode.Sentinel, "6 of 6 up, primary cache-1" },
+        { RedisMode.Cluster, "6 of 6 up, primaries cache-1, cache-2, cache-3" },
     };
 
     [Theory]
@@ -85,34 +85,28 @@ public sealed class TopologyRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_master_that_is_restarted_quickly_still_has_its_data()
+    public async Task A_restarted_primary_hands_over_its_role_and_keeps_its_data()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
         await application.RunAsync("cache-1", "SET", "key", "value");
         await application.ExecuteAsync("cache-1", KnownResourceCommands.RestartCommand);
-        await application.WaitForRoleAsync("cache-1", "master");
+        await application.WaitForRoleAsync("cache-1", "replica");
+        await application.WaitUntilHealthyAsync("cache");
         await Eventually.Is(async () => (await application.RunAsync("cache-1", "GET", "key")).AsString() == "value");
         await Eventually.Is(async () => (await application.RunAsync("cache-2", "GET", "key")).AsString() == "value");
     }
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task Writes_to_the_old_master_after_a_manual_promotion_survive_its_restart()
+    public async Task The_old_primary_keeps_its_data_after_a_manual_promotion()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.MasterReplica));
-        var promoted = application.Resource<IRedisNodeResource>("cache-2").GetEndpoint("tcp");
+        await application.RunAsync("cache-1", "SET", "key", "old");
+
         await application.RunAsync("cache-2", "REPLICAOF", "NO", "ONE");
-        await application.RunAsync("cache-3", "REPLICAOF", promoted.Host, promoted.Port);
-        await application.RunAsync("cache-1", "SET", "key", "dear");
-        await application.WaitForPropertyAsync(
-            "cache-1",
-            NodeStatus.ProblemProperty,
-            value => value?.Contains("so does cache-2", StringComparison.Ordinal) == true);
-        await application.ExecuteAsync("cache-1", KnownResourceCommands.StopCommand);
-        await application.WaitForRoleAsync("cache-1", NodeStatus.UnresponsiveRole);
-        await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
-        await application.WaitForRoleAsync("cache-1", "master");
-        Assert.Equal("dear", (await application.RunAsync("cache-1", "GET", "key")).AsString());
+        await Eventually.Is(() => application.Services.Running("cache").Controller.Description!.ProblemText.Contains("'demote'"));
+
+        Assert.Equal("old", (await application.RunAsync("cache-1", "GET", "key")).AsString());
     }
 
     [Fact]

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Hosting.Tests.Publishing.Environments;
-using RedisTopologies.Hosting.Publishing;
-using RedisTopologies.Hosting.Publishing.Agent;
+using RedisTopologies.Hosting;
+using RedisTopologies.Hosting.Planning.Agent;
 using RedisTopologies.Hosting.Publishing.Azure;
 using TestServers;
 

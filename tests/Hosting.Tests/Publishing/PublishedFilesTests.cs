@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting;
 
 namespace Hosting.Tests.Publishing;
 

@@ -19,7 +19,7 @@ internal sealed class TestPeer : IAgent, IAsyncDisposable
     private TestPeer(string name, int peerPort, string secret)
     {
         _name = name;
-        _network = new(new(name, new(_ => secret)), peerPort, _ => Resolve(), hints: null);
+        _network = new(new(name, new(_ => secret)), _ => peerPort, _ => Resolve(), hints: null);
     }
 
     public EventLoop Loop { get; } = new("Test peer");

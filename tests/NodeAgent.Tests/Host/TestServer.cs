@@ -56,7 +56,8 @@ internal sealed class TestServer : IAsyncDisposable
             Users = users ?? [],
         };
         var secrets = new NodeSecrets(Environment.GetValueOrDefault);
-        var server = _server = new(settings, secrets, Environment.GetValueOrDefault, ConfigurationPath, Log.Enqueue);
+        string[] command = [settings.Command[0], ConfigurationPath, .. settings.Command.Skip(1)];
+        var server = _server = new(settings, secrets, Environment.GetValueOrDefault, ConfigurationPath, command, Log.Enqueue);
         var agent = $"user {Credentials.AgentUser} on >{secrets.DeriveText(Credentials.AgentUser)} ~* &* +@all";
         Exit = _loop.RunAsync(() => server.RunAsync(new("127.0.0.1", "cache-1", Port), [agent]));
     }
@@ -70,7 +71,7 @@ internal sealed class TestServer : IAsyncDisposable
     public Task<IReadOnlyList<RespValue>?> SendAsync(int port, RedisCommand command) =>
         _loop.RunAsync(() => _server!.Client.SendAsync(new("127.0.0.1", port), [command], Eventually.DefaultDeadline));
 
-    public Task<bool> ProbeAsync() => _loop.RunAsync(() => _server!.Client.ProbeAsync(IPAddress.Loopback));
+    public Task<bool> ProbeAsync() => _loop.RunAsync(() => _server!.Client.ProbeAsync(IPAddress.Loopback, Port));
 
     public async Task<string?> QueryAsync(string name, params RedisArgument[] arguments) =>
         (await SendAsync(Eventually.DefaultDeadline, RedisCommand.Create(name, arguments)))?[0].AsString();
@@ -79,7 +80,7 @@ internal sealed class TestServer : IAsyncDisposable
     {
         _ = await _loop.RunAsync(() =>
         {
-            _server?.Process.Stop(kill: true);
+            _server?.Stop(kill: true);
             return Exit;
         });
         _directory.Dispose();

@@ -10,6 +10,9 @@ set -euo pipefail
 
 name=${TEST_REDIS_IMAGE:-redis-topologies-test:7.0} imports=yes
 if [ "${1-}" = --archive ]; then imports=no; else name=${1:-$name}; fi
+
+# Nodes with an agent also need the stand-in for the .NET runtime image.
+"$(dirname "$0")/build-node-images.sh" "${1-}"
 [ $imports = no ] || ! docker image inspect "$name" >/dev/null 2>&1 || exit 0
 
 archive=$repository/artifacts/images/redis-${name##*:}.tar

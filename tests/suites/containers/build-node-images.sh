@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# Builds two stand-in images for published nodes, from Debian's packages and the local .NET runtime.
+# Builds two stand-in images for nodes with an agent, from Debian's packages and the local .NET runtime.
 #   build-node-images.sh [--archive]    --archive builds only the file systems, which doesn't require a container engine
-# dotnet-test-runtime:10.0 stands in for Microsoft's runtime image. redis-topologies-test:7.0-busybox stands in for an Alpine image of
-# Redis: it has only BusyBox's tools, and no C library in the places where a program would look for one.
+# localhost/dotnet-test-runtime:11.0 stands in for Microsoft's runtime image. redis-topologies-test:7.0-busybox stands in for an Alpine
+# image of Redis: it has only BusyBox's tools, and no C library in the places where a program would look for one.
 set -euo pipefail
 . "$(dirname "$0")/../../../scripts/prerequisites.sh"
 
-[ "$(id -u)" -eq 0 ] || fail 'build-node-images.sh requires root to unpack Debian packages.'
 need_dotnet
 mode=${1-}
 work=$(mktemp -d)
@@ -40,13 +39,15 @@ create_busybox() {
 # build_image NAME KIND [IMPORT_OPTION...]
 build_image() {
   local archive=$repository/artifacts/images/$2.tar
+  [ "$mode" = --archive ] || ! docker image inspect "$1" >/dev/null 2>&1 || return 0
   if [ ! "$archive" -nt "$0" ]; then
+    [ "$(id -u)" -eq 0 ] || fail 'build-node-images.sh requires root to unpack Debian packages.'
     "create_$2" "$work/$2"
     mkdir -p "${archive%/*}"
     tar --create --directory "$work/$2" --file "$archive.part" . && mv "$archive.part" "$archive"
   fi
-  [ "$mode" = --archive ] || docker image inspect "$1" >/dev/null 2>&1 || docker import "${@:3}" "$archive" "$1" >/dev/null
+  [ "$mode" = --archive ] || docker import "${@:3}" "$archive" "$1" >/dev/null
 }
 
-build_image dotnet-test-runtime:10.0 runtime
+build_image localhost/dotnet-test-runtime:11.0 runtime
 build_image redis-topologies-test:7.0-busybox busybox --change 'WORKDIR /data'

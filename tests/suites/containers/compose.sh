@@ -2,7 +2,7 @@
 
 work=$(mktemp -d)
 # The stand-in for the .NET runtime image, which build-node-images.sh builds.
-runtime_image=dotnet-test-runtime:10.0
+runtime_image=localhost/dotnet-test-runtime:11.0
 # Override the published project name, so that the check doesn't affect a running deployment of the same application.
 export COMPOSE_PROJECT_NAME=check-$$
 

@@ -50,6 +50,8 @@ add_valkey() {
 image redis minbase libssl3t64 add_redis
 image valkey extract busybox-static,libc6,libssl3t64 add_valkey
 image node extract nodejs true
+"$repository/tests/suites/containers/build-node-images.sh" --archive
+cp -u "$repository/artifacts/images/runtime.tar" "$directory/images"
 
 if [ ! -e "$directory/root/built" ]; then
   printf 'Building the laptop\n'

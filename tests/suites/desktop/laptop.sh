@@ -126,4 +126,6 @@ import redis docker.io/library/redis:8.8
 dev "$CLI" tag docker.io/library/redis:8.8 docker.io/library/redis:8.6
 import valkey docker.io/valkey/valkey:9.1-busybox
 import node localhost/node-test:local
+import runtime localhost/dotnet-test-runtime:11.0
+dev "$CLI" tag localhost/dotnet-test-runtime:11.0 mcr.microsoft.com/dotnet/runtime:11.0
 "${@:4}"

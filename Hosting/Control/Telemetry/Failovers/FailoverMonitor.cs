@@ -55,7 +55,7 @@ internal sealed class FailoverMonitor(
         ? string.Create(
             CultureInfo.InvariantCulture,
             $"within {(last.Outcome.Latest - last.Earliest).TotalSeconds:0.0} s at {last.Outcome.Latest.ToLocalTime():HH:mm:ss}, "
-            + $"previously {plan.Resource.RoleNames.Master} {last.OldPrimary}")
+            + $"previously {plan.Resource.RoleNames.Primary} {last.OldPrimary}")
         : null;
 
     /// <inheritdoc cref="FailoverTracer.RunAsync"/>
@@ -133,7 +133,7 @@ internal sealed class FailoverMonitor(
     {
         Interlocked.Increment(ref _count);
         _recent = [failover, .. _recent.Take(MaxRecent - 1)];
-        var role = plan.Resource.RoleNames.Master;
+        var role = plan.Resource.RoleNames.Primary;
         var logger = createLogger(failover, isRoutine: false);
         HostingLog.MastersChanged(logger, plan.Name, $"{role} {failover.NewPrimary}", $"{role} {failover.OldPrimary}");
     }

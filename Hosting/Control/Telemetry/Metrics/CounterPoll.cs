@@ -16,11 +16,8 @@ internal sealed class CounterPoll(string topology, TopologyObserver observer, To
     private readonly ConcurrentDictionary<RedisEndpoint, SlowCommands?> _slowLogs = new();
 
     /// <summary>Updates the metrics, and logs the new slow commands.</summary>
-    public async Task RunAsync(ILogger logger, CancellationToken cancellationToken)
-    {
-        await Task.WhenAll(observer.Statistics.Nodes.Keys.Select(node => ReadAsync(node, logger, cancellationToken))).ConfigureAwait(false);
-        metrics.UpdateHitRatio();
-    }
+    public Task RunAsync(ILogger logger, CancellationToken cancellationToken) =>
+        Task.WhenAll(observer.Statistics.Nodes.Keys.Select(node => ReadAsync(node, logger, cancellationToken)));
 
     private async Task ReadAsync(RedisEndpoint node, ILogger logger, CancellationToken cancellationToken)
     {

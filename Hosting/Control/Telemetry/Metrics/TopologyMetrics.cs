@@ -29,8 +29,6 @@ internal sealed class TopologyMetrics
     private readonly ConcurrentDictionary<RedisEndpoint, ServerCounters> _counters = new();
     private readonly TopologyObserver _observer;
     private readonly Func<RedisEndpoint, string> _getName;
-    private (long Hits, long Misses) _lookups;
-    private volatile Measurement<double>[] _hitRatio = [];
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="meter">The topology's meter.</param>
@@ -46,7 +44,7 @@ internal sealed class TopologyMetrics
         }
 
         meter.CreateObservableGauge(
-            "redis.keyspace.hit_ratio", () => _hitRatio, "1", "The share of the recent lookups on all servers that found their key.");
+            "redis.keyspace.hit_ratio", ReadHitRatio, "1", "The share of all lookups on all servers that found their key.");
         meter.CreateObservableGauge(
             "redis.keys", () => Read((all, node) => all.Nodes[node].Keys), "{key}", "The number of keys in all databases of a server.");
         meter.CreateObservableGauge(
@@ -75,14 +73,11 @@ internal sealed class TopologyMetrics
     public void Record(RedisEndpoint node, IReadOnlyDictionary<string, string> info) =>
         _counters[node] = _counters.GetValueOrDefault(node, ServerCounters.None).Add(info, Counters.Select(counter => counter.Field));
 
-    /// <summary>Calculates the hit ratio of the lookups since the previous call.</summary>
-    /// <remarks>Without lookups, the ratio keeps its value, because the dashboard draws a gap as 0.</remarks>
-    public void UpdateHitRatio()
+    /// <summary>Reads the ratio of the exported totals. It has no value before the first lookup.</summary>
+    private IEnumerable<Measurement<double>> ReadHitRatio()
     {
-        var before = _lookups;
-        _lookups = (ReadCounter(Hits).Sum(node => node.Value), ReadCounter(Misses).Sum(node => node.Value));
-        var (hits, misses) = (_lookups.Hits - before.Hits, _lookups.Misses - before.Misses);
-        _hitRatio = hits + misses == 0 ? _hitRatio : [new((double)hits / (hits + misses))];
+        var (hits, misses) = (ReadCounter(Hits).Sum(node => node.Value), ReadCounter(Misses).Sum(node => node.Value));
+        return hits + misses == 0 ? [] : [new((double)hits / (hits + misses))];
     }
 
     private IEnumerable<Measurement<long>> ReadCounter(string field) =>

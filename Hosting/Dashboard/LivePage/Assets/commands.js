@@ -108,7 +108,11 @@ function createCommand(panel, command) {
     button.focus();
   }
 
-  function activate() {
+  function activate(/** @type {Event} */ event) {
+    // Ignore the second click of a double click. It can also land on a command that has just moved under the pointer.
+    if (/** @type {MouseEvent} */ (event).detail > 1) {
+      return;
+    }
     const wasOpen = element.querySelector('form');
     closeForm();
     if (!command.isEnabled || wasOpen) {

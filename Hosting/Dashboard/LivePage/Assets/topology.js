@@ -8,11 +8,16 @@ import { describeNode, getRole } from './nodes.js';
 /** @import { Place } from './layout.js' */
 
 /** The top and the height of the rows of primaries, replicas and spares, in pixels. */
-const dataRows = [{ top: 12, height: 52 }, { top: 99, height: 52 }, { top: 157, height: 36 }];
+const dataRows = [{ top: 12, height: 64 }, { top: 107, height: 64 }, { top: 177, height: 36 }];
 const sentinelHeight = 24;
 const rowGap = 3;
 const slotMapHeight = 42;
 const minColumnWidth = 74;
+
+/** The width of an average character of a node's text, and the width of its margins and its icon, in pixels. */
+const characterWidth = 6.4;
+const nodeMargins = 14;
+const iconWidth = 22;
 
 const conditionIcons = /** @type {const} */ ({
   starting: 'neutral', spare: 'neutral', paused: 'paused', stopped: 'stopped', unresponsive: 'warning',
@@ -31,6 +36,13 @@ function getRows(nodes) {
   const sentinelRows = nodes.filter(node => node.isSentinel).map((_, index) => ({ top: getTop(index), height: sentinelHeight }));
   return { rows: [...dataRows, ...sentinelRows], bottom: getTop(sentinelRows.length) };
 }
+
+/**
+ * Returns the width at which a node's role and name fit on one line each. Its detail can wrap.
+ * @param {NodeView} node
+ */
+const getColumnWidth = node =>
+  Math.max(minColumnWidth, Math.max(getRole(node).length * characterWidth + iconWidth, node.name.length * characterWidth) + nodeMargins);
 
 /** @param {NodeView} node */
 function getRoleIcon(node) {
@@ -108,7 +120,7 @@ function drawFailovers(failovers) {
   return html('li', { class: 'failovers' }, 'Failover traces:', failovers.map(({ oldPrimary, newPrimary, time, traceUrl }) => html(
     'a',
     { href: traceUrl, target: '_blank', rel: 'noreferrer', title: `The failover from ${oldPrimary} to ${newPrimary}` },
-    new Date(time).toLocaleTimeString())));
+    `to ${newPrimary} at ${new Date(time).toLocaleTimeString()}`)));
 }
 
 /** @param {TopologyView} topology */
@@ -137,7 +149,7 @@ export function createTopology({ name }) {
       const hasSlots = topology.nodes.some(node => node.slots);
       const { rows, bottom } = getRows(topology.nodes);
       diagram.style.height = `${bottom + (hasSlots ? slotMapHeight : 0)}px`;
-      diagram.style.minWidth = `${columns * minColumnWidth}px`;
+      diagram.style.minWidth = `${columns * Math.max(...topology.nodes.filter(node => !node.isSentinel).map(getColumnWidth))}px`;
       const placed = topology.nodes.map(node => ({ ...node, place: { ...places[node.name], ...rows[places[node.name].row] } }));
       syncList(buttons, placed, createNode);
       setChildren(lines, links.map(({ state, x1, y1, x2, y2 }) => svg('line', { class: state, x1: percent(x1), y1, x2: percent(x2), y2 })));

@@ -32,22 +32,35 @@ internal sealed partial class LinuxProcessLookup(TopologyPlan plan, ResourceNoti
             ? (await _owners.GetAsync(candidates).ConfigureAwait(false))[$"socket:[{inode}]"].FirstOrDefault(candidates.Contains)
             : null;
 
-    /// <summary>Lists the files that a process or a descendant has open. A node's executable can be a wrapper script.</summary>
+    /// <summary>Lists the files that a process or a descendant has open. A server can be the child of an agent or a script.</summary>
     private static List<string?> ListOpenFiles(string process)
     {
         List<string?> files = [];
         try
         {
             files.AddRange(Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Select(ReadLink));
-            files.AddRange(File.ReadAllText($"/proc/{process}/task/{process}/children")
-                .Split(' ', StringSplitOptions.RemoveEmptyEntries).SelectMany(ListOpenFiles));
+            files.AddRange(Directory.GetDirectories($"/proc/{process}/task").SelectMany(ListChildren).SelectMany(ListOpenFiles));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The process has exited, or the kernel doesn't list children.
+            // The process has exited.
         }
 
         return files;
+    }
+
+    /// <summary>Lists the processes that a thread has started.</summary>
+    private static string[] ListChildren(string thread)
+    {
+        try
+        {
+            return File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        }
+        catch (IOException)
+        {
+            // The thread has exited, or the kernel doesn't list children.
+            return [];
+        }
     }
 
     private static string? ReadLink(string path)

@@ -38,12 +38,19 @@ internal sealed class PortableProcessLookup(TopologyPlan plan, ResourceNotificat
 
     private static ILookup<(int From, int To), string> List(string[] processes)
     {
+        // A server is the child of its agent, and its connections count as the agent's.
+        var children = ProcessTree.ListChildren();
+        var roots = processes.SelectMany(root => ProcessTree.WithDescendants(root, children), (root, id) => (Root: root, Id: id))
+            .ToLookup(process => process.Id, process => process.Root, StringComparer.Ordinal);
+
         // lsof exits with 1 if a process has exited or has no connections, so only a missing exit code is a failure.
         var result = OperatingSystem.IsWindows()
             ? ProcessRunner.Run(ListTimeout, "netstat", "-ano")
-            : ProcessRunner.Run(ListTimeout, "lsof", "-nPw", "-a", "-p", string.Join(',', processes), "-iTCP", "-Fn");
-        return result.ExitCode is null ? throw new IOException($"{result.Error}.")
+            : ProcessRunner.Run(ListTimeout, "lsof", "-nPw", "-a", "-p", string.Join(',', roots.Select(one => one.Key)), "-iTCP", "-Fn");
+        var owners = result.ExitCode is null ? throw new IOException($"{result.Error}.")
             : OperatingSystem.IsWindows() ? ParseNetstat(result.Output)
             : ParseLsof(result.Output);
+        return owners.SelectMany(ports => ports.SelectMany(id => roots[id]), (ports, root) => (ports.Key, Root: root))
+            .ToLookup(owner => owner.Key, owner => owner.Root);
     }
 }

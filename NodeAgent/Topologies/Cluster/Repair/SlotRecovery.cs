@@ -81,7 +81,7 @@ internal sealed class SlotRecovery(Node node, Func<Task<ClusterSurvey>> readSurv
         {
             return survey.Missing.Count > 0 && !AcceptsLoss
                 ? $"waiting for {node.Peers.Describe(survey.Missing)}, which may have the latest writes. To continue and accept their "
-                    + $"loss, run '{node.Settings.Launcher} promote' on its replica or, if no replica is left, on {node.Name}."
+                    + $"loss, run '{node.Settings.GetPromoteCommand()}' on its replica or, if no replica is left, on {node.Name}."
                 : "this node has lost its data, and is waiting for "
                     + (lost.HasReplica ? "a replica to take over" : "the other masters to mark its old ID as failed");
         }

@@ -6,7 +6,7 @@ namespace Hosting.Tests.Control.Lifecycle;
 
 public sealed class RepairScheduleTests
 {
-    private static readonly RedisTopologyResource Topology = new RedisReplicationResource("cache", replicas: 0);
+    private static readonly RedisTopologyResource Topology = new RedisClusterResource("cache", masters: 3, replicasPerMaster: 0);
 
     private readonly ManualTime _time = new();
 

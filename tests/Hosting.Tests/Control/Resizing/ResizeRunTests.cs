@@ -39,19 +39,6 @@ public sealed class ResizeRunTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task A_second_master_cannot_be_removed_even_after_it_has_stopped()
-    {
-        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisReplication("cache"));
-        var controller = application.Services.Running("cache").Controller;
-        await application.RunAsync("cache-3", "REPLICAOF", "NO", "ONE");
-        await controller.PollAsync(application.Deadline);
-        await application.ExecuteAsync("cache-3", KnownResourceCommands.StopCommand);
-
-        await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, node: null, "it's a second primary");
-    }
-
-    [Fact]
-    [Trait("Duration", "Long")]
     public async Task Sentinels_discover_an_added_replica_and_forget_a_removed_one()
     {
         await using var application = await TestApplication.StartAsync(

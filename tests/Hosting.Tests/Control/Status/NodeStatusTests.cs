@@ -32,7 +32,7 @@ public sealed class NodeStatusTests
 
     [Fact]
     public void The_summary_counts_nodes_and_names_the_master() => Assert.Equal(
-        "1 of 2 up, master cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names, isRetired: false));
+        "1 of 2 up, primary cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names, isRetired: false));
 
     [Fact]
     public void Node_addresses_in_an_error_are_replaced_with_node_names() => Assert.Equal(
@@ -57,7 +57,7 @@ public sealed class NodeStatusTests
             Describe(TopologyHealth.Unhealthy) with { Problems = ["cache-1 is gone.", "cache-2 follows nobody"] }).Description);
 
     [Theory]
-    [InlineData(NodeRole.Master, false, "master 127.0.0.1:1")]
+    [InlineData(NodeRole.Master, false, "primary 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, false, "not answering 127.0.0.1:1")]
     [InlineData(NodeRole.Unknown, true, "paused 127.0.0.1:1")]
     public void The_link_text_shows_the_node_role_or_state_before_the_address(NodeRole role, bool isPaused, string text) =>

@@ -14,7 +14,7 @@ public sealed class FailoverTraceTests
 {
     [Theory]
     [NightlyData(RedisMode.MasterReplica, "waiting for an operator")]
-    [InlineData(RedisMode.Sentinel, "detection,quorum,election,selection,announcement")]
+    [InlineData(RedisMode.Sentinel, "detection,election,announcement")]
     [NightlyData(RedisMode.Cluster, "detection,election delay,election:")]
     [NightlyData(RedisMode.Raft, "detection,election")]
     public Task A_kill_and_a_planned_failover_are_one_trace_each(RedisMode mode, string phases) =>

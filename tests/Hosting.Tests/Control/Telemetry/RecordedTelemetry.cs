@@ -34,8 +34,12 @@ internal sealed class RecordedTelemetry : IDisposable
         };
         _meterListener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
             _measurements.Add((instrument.Name, value, Array.ConvertAll(tags.ToArray(), tag => $"{tag.Key}={tag.Value}"))));
+        _meterListener.SetMeasurementEventCallback<double>((_, value, _, _) => HitRatio = value);
         _meterListener.Start();
     }
+
+    /// <summary>Gets the hit ratio as of the last call to <see cref="Read"/>. No other metric is a fraction.</summary>
+    public double? HitRatio { get; private set; }
 
     public IEnumerable<Activity> Roots => _spans.Where(span => span.ParentSpanId == default);
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using RedisLib.IntegrationTests;
 using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Control.Status;
+using TestServers;
 
 namespace Hosting.Tests.Control.Telemetry;
 
@@ -73,6 +74,8 @@ public sealed class ServerMetricsTests
         await application.RunAsync(node, "GET", "missing");
         await telemetry.WaitForValueAsync(151, "redis.cmd.calls", "cmd=get");
         await telemetry.WaitForValueAsync(info.GetNumber("keyspace_misses") + 1, "redis.keyspace.misses");
+        var (hits, misses) = (info.GetNumber("keyspace_hits"), info.GetNumber("keyspace_misses") + 1);
+        await Eventually.Is(() => telemetry.Read("redis.keyspace.hits") == hits && telemetry.HitRatio == (double)hits / (hits + misses));
         await telemetry.WaitForSpanAsync($"outage: {node} was killed");
         Assert.Equal(0, telemetry.Read("redis.failovers"));
     }

@@ -20,8 +20,8 @@ public sealed class ShowCommandTests
             """;
         Assert.Equal(
             [
-                ["67ed2db8d677e59ec4a4cefb06858cf2a1a89fa1", "master", "", "", "fail noaddr", "disconnected"],
-                ["cache-1", "master", "", "0-5460 5462", "", "connected"],
+                ["67ed2db8d677e59ec4a4cefb06858cf2a1a89fa1", "primary", "", "", "fail noaddr", "disconnected"],
+                ["cache-1", "primary", "", "0-5460 5462", "", "connected"],
                 ["cache-2", "replica", "cache-1", "", "", "connected"],
             ],
             ClusterTable.GetRows(ClusterNodesReply.Parse(reply, First), GetName));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using Microsoft.Extensions.Configuration;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using TestServers;
 
@@ -93,7 +94,9 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
 
         Assert.Equal(HttpStatusCode.TooManyRequests, Assert.Single(streams, stream => !stream.IsSuccessStatusCode).StatusCode);
         await Eventually.Is(async () => (await shared.Application.RunAsync("cache-2", "CLIENT", "LIST", "TYPE", "normal")).AsString()
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Count(one => !one.Contains("cmd=client", StringComparison.Ordinal)) == 1);
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Count(one => one.Contains("user=default", StringComparison.Ordinal) && !one.Contains("cmd=client", StringComparison.Ordinal))
+            == 1);
         Array.ForEach(streams, stream => stream.Dispose());
     }
 
@@ -101,7 +104,7 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
     public async Task The_state_shows_faults_on_nodes_and_links_and_two_masters()
     {
         var healthy = await Page.WaitForTopologyAsync(topology => topology.Status == "Healthy");
-        Assert.Equal([("master", null), ("replica", "cache-1")], healthy.Nodes.Select(node => (node.Role, node.Link?.Source)));
+        Assert.Equal([("primary", null), ("replica", "cache-1")], healthy.Nodes.Select(node => (node.Role, node.Link?.Source)));
 
         await Page.RunAsync("cache-1", "add-replication-lag", new { milliseconds = "123" });
         await Page.WaitForTopologyAsync(topology => topology.Nodes[1].Link?.Label.StartsWith("+123 ms", StringComparison.Ordinal) == true);
@@ -111,7 +114,7 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
 
         await shared.Application.RunAsync("cache-2", "REPLICAOF", "NO", "ONE");
         var split = await Page.WaitForTopologyAsync(topology => topology.Status == "2 primaries");
-        Assert.Equal(["master", "master"], split.Nodes.Select(node => node.Role));
+        Assert.Equal(["primary", "primary"], split.Nodes.Select(node => node.Role));
         Assert.Contains("partitioned", split.Nodes[0].Faults);
 
         await Page.RunAsync("cache-1", "pause");
@@ -120,10 +123,10 @@ public sealed class LivePageTests(SharedLivePage shared) : IClassFixture<SharedL
         await Page.RunAsync("cache-1", "resume");
         await Page.RunAsync("cache", "heal");
 
-        // While cache-1 still lists cache-2 as a replica, cache-2 counts as the promoted master and can't be demoted.
-        await Eventually.Is(async () => (await shared.Application.RunAsync("cache-1", "INFO", "replication")).AsString()
-            .Contains("connected_slaves:0", StringComparison.Ordinal));
-        await shared.Application.ExecuteAsync("cache-2", "demote");
+        await shared.Application.WaitForPropertyAsync(
+            "cache-1", NodeStatus.ProblemProperty, text => text?.Contains("'demote'", StringComparison.Ordinal) == true);
+        await shared.Application.ExecuteAsync("cache-1", "demote");
+        await shared.Application.ExecuteAsync("cache-1", "fail-over-to-this");
         await Page.WaitForTopologyAsync(topology => topology.Status == "Healthy");
     }
 

@@ -54,18 +54,19 @@ public sealed class RemedyTests
     [Fact]
     public async Task Restoring_the_setting_does_not_enable_writes_on_a_restarted_primary_that_is_not_confirmed()
     {
-        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisSentinel("cache", replicas: 1));
-        var cache = application.Resource<RedisTopologyResource>("cache");
+        await using var application = await TestApplication.StartAsync(
+            builder => builder.AddRedisCluster("cache", replicasPerMaster: 0).WithFailoverTimes(TimeSpan.FromMinutes(5)));
         var setting = new TemporaryMinReplicas(["cache-1"], application.Services.Running("cache").Controller, application.Notifications);
         await setting.ApplyAsync(application.Deadline);
 
-        // Kill the sentinels first, so that the restarted primary keeps rejecting writes.
-        await Task.WhenAll(cache.Nodes.Except(cache.DataNodes).Select(node => application.ExecuteAsync(node.Name, "kill")));
+        // Kill the other primaries first, so that the restarted primary keeps rejecting writes.
+        await Task.WhenAll(application.ExecuteAsync("cache-2", "kill"), application.ExecuteAsync("cache-3", "kill"));
         await application.ExecuteAsync("cache-1", "kill");
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
         await Eventually.Is(() => application.Services.Running("cache").Controller.Description!.ProblemText.Contains("rejects writes"));
         await setting.RestoreAsync(TimeProvider.System, application.Deadline);
 
+        await Eventually.Is(async () => (await application.RunAsync("cache-1", "CLUSTER", "INFO")).AsString().Contains("cluster_state:ok"));
         await PrimaryRecoveryTests.AssertRejectsWritesAsync(application, "cache-1");
     }
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using TestServers;
 
@@ -30,8 +28,7 @@ public sealed class ShutdownTests
                 var topology = application.Resource<RedisTopologyResource>(name);
                 foreach (var node in topology.Nodes)
                 {
-                    var info = ReplyFields.ParseInfo(await application.RunAsync(node.Name, "INFO", "server"));
-                    processes.Add(int.Parse(info["process_id"], CultureInfo.InvariantCulture));
+                    processes.Add(await application.ProcessIdAsync(node.Name));
                     ports.Add($"{topology.CreatePlan().GetPorts(node.Name).Port}");
                 }
 

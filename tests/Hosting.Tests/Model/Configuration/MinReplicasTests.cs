@@ -9,9 +9,9 @@ namespace Hosting.Tests.Model.Configuration;
 public sealed class MinReplicasTests
 {
     [Theory]
-    [InlineData(RedisMode.MasterReplica, 3, "each master has only")]
-    [InlineData(RedisMode.Sentinel, 3, "each master has only 2")]
-    [InlineData(RedisMode.Cluster, 2, "each master has only 1")]
+    [InlineData(RedisMode.MasterReplica, 3, "each primary has only")]
+    [InlineData(RedisMode.Sentinel, 3, "each primary has only 2")]
+    [InlineData(RedisMode.Cluster, 2, "each primary has only 1")]
     [InlineData(RedisMode.Raft, 1, "no asynchronous replicas")]
     public void Requiring_more_replicas_than_a_master_has_is_rejected(RedisMode mode, int replicas, string reason)
     {

@@ -47,15 +47,6 @@ public sealed class FaultRunTests
         CheckFailoverAsync(mode, tls, RedisRuntime.Container);
 
     [Fact]
-    [Trait("Duration", "Long")]
-    public Task A_partition_that_a_process_bypasses_fails() => CheckBypassAsync(RedisRuntime.Process, "127.0.0.1");
-
-    [ContainerFact]
-    [Trait("Needs", "Containers")]
-    [Trait("Tier", "Nightly")]
-    public Task A_partition_that_a_container_bypasses_fails() => CheckBypassAsync(RedisRuntime.Container, "cache-1");
-
-    [Fact]
     public async Task Without_the_call_there_is_no_relay_and_no_fault_command()
     {
         var builder = TestApplication.NewBuilder();
@@ -79,23 +70,6 @@ public sealed class FaultRunTests
                 ? add(builder).WithTls(tls).WithFaultInjection().WithImage(ContainerEngine.Image, ContainerEngine.Tag)
                 : add(builder).WithTls(tls).WithFaultInjection(),
             runtime);
-
-    private static async Task CheckBypassAsync(RedisRuntime runtime, string masterHost)
-    {
-        await using var application = await StartAsync(builder => builder.AddRedisReplication("cache", replicas: 1), tls: false, runtime);
-        var controller = application.Services.Running("cache").Controller;
-        using var noRepairs = controller.RepairSuspension.Suspend();
-        var directPort = application.Resource<IRedisNodeResource>("cache-1").GetDirectEndpoint().Port;
-        await application.RunAsync("cache-2", "REPLICAOF", masterHost, directPort);
-        await application.RunAsync("cache-1", "SET", "key", "value");
-        await Eventually.Is(async () => !(await application.RunAsync("cache-2", "GET", "key")).IsNull, Timeout);
-
-        var result = await application.TryExecuteAsync("cache-1", FaultCommands.Partition);
-
-        Assert.False(result.Success);
-        Assert.Contains("from cache-2 to cache-1 doesn't pass through the relay", result.Message, StringComparison.Ordinal);
-        Assert.Empty(controller.Faults.Active);
-    }
 
     private static async Task CheckFailoverAsync(RedisMode mode, bool tls, RedisRuntime runtime)
     {

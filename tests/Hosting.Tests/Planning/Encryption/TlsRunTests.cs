@@ -28,7 +28,7 @@ public sealed class TlsRunTests
     [ContainerFact]
     [Trait("Needs", "Containers")]
     public Task Containers_support_TLS_and_ACL_users() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
-        topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithImage(ContainerEngine.Image, ContainerEngine.Tag));
+        topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithTestImage());
 
     [Fact]
     [Trait("Tier", "Nightly")]

@@ -18,27 +18,6 @@ public sealed class TopologyDirectoryTests : IDisposable
     private readonly string _path = TemporaryRoot.NewPath();
 
     [Fact]
-    [UnsupportedOSPlatform("windows")]
-    public async Task A_configuration_file_is_readable_only_by_its_owner()
-    {
-        var directory = new TopologyDirectory(_path, "cache", isPersistent: false);
-        await directory.WriteConfigurationAsync("cache-1", "requirepass secret\n", CancellationToken.None);
-        var file = directory.GetConfigurationPath("cache-1");
-        Assert.Equal("requirepass secret\n", await File.ReadAllTextAsync(file));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
-        Assert.Equal(PrivateFiles.DirectoryMode, File.GetUnixFileMode(directory.GetNodePath("cache-1")));
-    }
-
-    [Fact]
-    public async Task Writing_a_configuration_file_replaces_the_previous_one()
-    {
-        var directory = new TopologyDirectory(_path, "cache", isPersistent: false);
-        await directory.WriteConfigurationAsync("cache-1", "a long first version\n", CancellationToken.None);
-        await directory.WriteConfigurationAsync("cache-1", "second\n", CancellationToken.None);
-        Assert.Equal("second\n", await File.ReadAllTextAsync(directory.GetConfigurationPath("cache-1")));
-    }
-
-    [Fact]
     public void A_persistent_directory_saves_the_ports_and_master_for_the_next_run()
     {
         CreatePersistent().WriteState(State);

@@ -27,7 +27,7 @@ public sealed class MachineTests
         File.WriteAllText(engine, $"#!/bin/sh\n[ \"$1\" = manifest ] || exit 1\n{lookup}\n");
         File.SetUnixFileMode(engine, UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        var error = Machine.GetImageError(new(engine, Error: null), new($"registry.example/{Guid.NewGuid():N}", "1"));
+        var error = Machine.GetImageError(new(engine, Error: null), $"registry.example/{Guid.NewGuid():N}:1");
 
         Assert.Equal(isAvailable, error is null);
     }

@@ -62,7 +62,7 @@ public sealed class RdbCompatibilityTests : IDisposable
     public void Inaccessible_data_is_assumed_to_have_the_format_of_the_last_image_that_ran()
     {
         var first = Containers("redis", "8.6").Resource;
-        var memory = new MasterTracker(first.CreatePlan(), NullLogger.Instance, TimeProvider.System);
+        var memory = new StateRecorder(first.CreatePlan(), NullLogger.Instance);
         memory.Save();
         Assert.NotEmpty(Containers("redis", "7.4").Resource.Nodes);
 

@@ -21,38 +21,39 @@ public sealed class ForcedFailoverRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
-    public async Task Both_masters_keep_their_writes_when_they_or_the_application_restart()
+    public async Task Forcing_a_failover_loses_nothing_if_the_primary_is_reachable()
     {
-        using var data = new TemporaryDirectory();
-        IResourceBuilder<RedisReplicationResource> Add(IDistributedApplicationBuilder builder) => builder
-            .AddRedisReplication("cache", replicas: 1).WithRuntime(RedisRuntime.Process).WithPersistence().WithDataDirectory(data.Path);
+        await using var application = await TestApplication.StartAsync(builder => builder.AddRedisReplication("cache", replicas: 1));
+        await application.RunAsync("cache-1", "SET", "key", "value");
 
-        await using (var first = await TestApplication.StartAsync(Add))
-        {
-            await first.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
-            await first.RunAsync("cache-1", "SET", "key", "old");
-            await first.RunAsync("cache-2", "SET", "key", "new");
-            foreach (var node in new[] { "cache-2", "cache-1" })
-            {
-                await first.ExecuteAsync(node, KnownResourceCommands.StopCommand);
-                await first.WaitForRoleAsync(node, NodeStatus.UnresponsiveRole);
-                await first.ExecuteAsync(node, KnownResourceCommands.StartCommand);
-                await first.WaitForRoleAsync(node, "master");
-            }
+        await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
 
-            await AssertBothKeptAsync(first);
-        }
+        await application.WaitForRoleAsync("cache-1", "replica");
+        Assert.Equal("value", (await application.RunAsync("cache-2", "GET", "key")).AsString());
+    }
 
-        await using var second = await TestApplication.BeginAsync(builder => Add(builder));
-        await second.WaitForPropertyAsync(
-            "cache", NodeStatus.TopologyProperty, text => text?.Contains("primaries with separate data", StringComparison.Ordinal) == true);
-        await AssertBothKeptAsync(second);
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task A_replaced_primary_keeps_its_writes_after_a_restart_and_cannot_be_removed()
+    {
+        await using var application =
+            await TestApplication.StartAsync(builder => builder.AddRedisReplication("cache", replicas: 1).WithFaultInjection());
+        await application.ExecuteAsync("cache-1", FaultCommands.Partition);
+        await application.RunAsync("cache-1", "SET", "key", "old");
+        await application.ExecuteAsync("cache", OperatorCommands.ForceFailOver);
+        await application.RunAsync("cache-2", "SET", "key", "new");
+        await application.ExecuteAsync("cache", FaultCommands.Heal);
+        var record = $"{application.Services.Running("cache").Plan.Directory.GetNodePath("cache-1")}/record-v1";
+        await Eventually.Is(() => File.ReadAllText(record).Contains("diverged", StringComparison.Ordinal));
 
-        static async Task AssertBothKeptAsync(TestApplication application)
-        {
-            Assert.Equal("old", (await application.RunAsync("cache-1", "GET", "key")).AsString());
-            Assert.Equal("new", (await application.RunAsync("cache-2", "GET", "key")).AsString());
-        }
+        await application.ExecuteAsync("cache-1", KnownResourceCommands.RestartCommand);
+
+        await application.WaitForPropertyAsync(
+            "cache-1", NodeStatus.ProblemProperty, text => text?.Contains("was a second primary", StringComparison.Ordinal) == true);
+        Assert.Equal("old", (await application.RunAsync("cache-1", "GET", "key")).AsString());
+        await AssertFailsAsync(application, "cache", ResizeCommands.RemoveReplica, "it's a second primary");
+        await application.ExecuteAsync("cache-1", OperatorCommands.Demote);
+        Assert.Equal("new", (await application.RunAsync("cache-1", "GET", "key")).AsString());
     }
 
     [Theory]

@@ -140,6 +140,9 @@ public sealed class FailureScripts
     {
         var (primary, lagging, slow) = (world.GetPrimary(), world.GetReplicas()[0], world.GetReplicas()[1]);
         world.Faults.Lag(lagging, 60_000, Faults.UntilHealed);
+
+        // Let the writes arrive that were sent before the lag.
+        world.Wait(20);
         world.Await(() => slow.Redis!.Data == lagging.Redis!.Data ? "no write has arrived" : null, LongWait, interval: 1);
         world.Faults.Pause(slow, agent: true, server: false, 4000);
         world.Scheduler.Pick<Action>(() => primary.Kill(), primary.KillServer)();

@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Sockets;
 using Hosting.Tests.Network.Relay;
 using RedisLib;
-using RedisTopologies.Hosting.Control.Statistics;
 using RedisTopologies.Hosting.Dashboard.Commands;
 using TestServers;
 
@@ -91,8 +90,8 @@ public sealed class StartupRunTests
                 });
                 await application.WaitUntilHealthyAsync(name);
                 var topology = application.Resource<RedisTopologyResource>(name);
-                runs.Add(
-                    await Task.WhenAll(topology.DataNodes.Concat(topology.Sentinels).Select(node => ProcessIdAsync(application, node))));
+                var nodes = topology.DataNodes.Concat(topology.Sentinels);
+                runs.Add(await Task.WhenAll(nodes.Select(node => application.ProcessIdAsync(node.Name))));
                 await using var client = await PlainClient.ConnectAsync(topology);
                 Assert.Equal(runs.Count, (await client.ExecuteAsync(RedisCommand.Create("INCR", "runs"))).AsInt64());
                 await application.ExecuteAsync(name, "fail-over");
@@ -120,7 +119,7 @@ public sealed class StartupRunTests
                 .WithRuntime(RedisRuntime.Process).WithPassword(null).WithPersistentLifetime().WithDataDirectory(directory.Path));
             await application.WaitUntilHealthyAsync(name);
             var topology = application.Resource<RedisTopologyResource>(name);
-            processes.AddRange(await Task.WhenAll(topology.Nodes.Select(node => ProcessIdAsync(application, node))));
+            processes.AddRange(await Task.WhenAll(topology.Nodes.Select(node => application.ProcessIdAsync(node.Name))));
             ports.AddRange(topology.DataNodes.Select(node => $"{topology.CreatePlan().GetPorts(node.Name).Port}"));
             return application;
         }
@@ -169,7 +168,7 @@ public sealed class StartupRunTests
         }
         finally
         {
-            Kill([await ProcessIdAsync(application, node)]);
+            Kill([await application.ProcessIdAsync(node.Name)]);
         }
     }
 
@@ -214,8 +213,4 @@ public sealed class StartupRunTests
             Signals.Send(id, Signals.Kill);
         }
     }
-
-    private static async Task<int> ProcessIdAsync(TestApplication application, IRedisNodeResource node) => int.Parse(
-        ReplyFields.ParseInfo(await application.RunAsync(node.Name, "INFO", "server"))["process_id"],
-        System.Globalization.CultureInfo.InvariantCulture);
 }

@@ -76,7 +76,7 @@ run_saved_script() {
 }
 
 case ${1-start} in
-  start) run_saved_script; run_agent ;;
+  start) run_saved_script; run_agent "$@" ;;
   kubernetes) run_agent "$@" ;;
   ready | alive) has_passed "$1" || run_command "$@" ;;
   *) run_command "$@" ;;

@@ -1,11 +1,13 @@
 using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using NodeAgent.Core.Settings;
 
-namespace RedisTopologies.Hosting.Publishing.Agent;
+namespace RedisTopologies.Hosting.Planning.Agent;
 
-/// <summary>Builds the script that a published node runs. It consists of <c>launcher.sh</c>, the settings and the agent.</summary>
+/// <summary>Builds the script that a node runs in a container. It consists of <c>launcher.sh</c>, the settings and the agent.</summary>
 internal static class NodeLauncher
 {
     /// <summary>
@@ -24,10 +26,17 @@ internal static class NodeLauncher
 
     private const string AgentPrefix = "#agent ";
 
+    private const int HashBytes = 4;
+
     private static readonly JsonSerializerOptions JsonOptions =
         new() { WriteIndented = true, NewLine = "\n", Converters = { new JsonStringEnumConverter() } };
 
     private static readonly Lazy<string> Agent = new(CompressAgent);
+
+    private static string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Agent.Value)), 0, HashBytes);
+
+    /// <summary>Returns the contents of the agent's settings file.</summary>
+    public static string WriteSettings(AgentSettings settings) => JsonSerializer.Serialize(settings, JsonOptions);
 
     /// <summary>Returns the complete script.</summary>
     public static string Write(AgentSettings settings) => WriteHead(settings) + WriteAgent(parts: 1)[0];
@@ -35,9 +44,9 @@ internal static class NodeLauncher
     /// <summary>Returns the script without the agent. It includes a hash of the agent, so it changes whenever the agent does.</summary>
     public static string WriteHead(AgentSettings settings) => string.Concat(
         EmbeddedFile.Read("launcher.sh"),
-        WriteComments("settings", JsonSerializer.Serialize(settings, JsonOptions)),
+        WriteComments("settings", WriteSettings(settings)),
         WriteComments("runtime", EmbeddedFile.Read("NodeAgent.runtimeconfig.json")),
-        WriteComments("agent-hash", PublishedName.GetHash(Agent.Value)));
+        WriteComments("agent-hash", Hash));
 
     /// <summary>Returns the rest of the script, divided into a number of parts. Each part is one line.</summary>
     public static IReadOnlyList<string> WriteAgent(int parts) =>

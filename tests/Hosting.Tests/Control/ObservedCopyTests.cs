@@ -4,9 +4,9 @@ using RedisTopologies.Hosting.Control.Lifecycle;
 namespace Hosting.Tests.Control;
 
 /// <summary>Tests whether a cluster replica can be promoted before it has synchronized with a new primary.</summary>
-public sealed class CopyStateTests
+public sealed class ObservedCopyTests
 {
-    private static readonly CopyState FirstPrimary = Lead(new(), history: "a");
+    private static readonly ObservedCopy FirstPrimary = Lead(new(), history: "a");
 
     [Fact]
     public void A_replica_that_missed_failovers_in_its_own_shard_keeps_its_rank()
@@ -32,12 +32,12 @@ public sealed class CopyStateTests
         var moved = Follow(Follow(new(), FirstPrimary, port: 1, history: "a"), other, port: 2, history: "a", isLinkUp: false);
 
         Assert.False(moved.IsEligible);
-        Assert.True(moved.LastCurrentPoll < new CopyState().LastCurrentPoll);
+        Assert.True(moved.LastCurrentPoll < new ObservedCopy().LastCurrentPoll);
         Assert.False(Follow(moved, other, port: 2, history: "a", isLinkUp: false).IsEligible);
         Assert.True(Follow(moved, other, port: 2, history: "b").IsEligible);
     }
 
-    private static CopyState Lead(CopyState before, string history, string previousHistory = "0") => before.Update(
+    private static ObservedCopy Lead(ObservedCopy before, string history, string previousHistory = "0") => before.Update(
         new Dictionary<string, string>
         {
             ["run_id"] = "run",
@@ -51,7 +51,8 @@ public sealed class CopyStateTests
         poll: 1,
         isSharded: true);
 
-    private static CopyState Follow(CopyState before, CopyState primary, int port, string history, bool isLinkUp = true) => before.Update(
+    private static ObservedCopy Follow(
+        ObservedCopy before, ObservedCopy primary, int port, string history, bool isLinkUp = true) => before.Update(
         new Dictionary<string, string>
         {
             ["run_id"] = "run",

@@ -3,7 +3,7 @@ using RedisLib;
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
 /// <summary>Records what is known about the copy of the data that one run of a server has.</summary>
-internal sealed record CopyState
+internal sealed record ObservedCopy
 {
     /// <summary>The <see cref="LastCurrentPoll"/> value of a reassigned replica, which makes it the last choice for promotion.</summary>
     private const long NeverCurrent = -1;
@@ -73,10 +73,10 @@ internal sealed record CopyState
     /// <param name="isPrimaryServing">Whether that primary replied to the same poll, and isn't stopping.</param>
     /// <param name="poll">The number of the poll.</param>
     /// <param name="isSharded">Whether different primaries have different data.</param>
-    public CopyState Update(
+    public ObservedCopy Update(
         IReadOnlyDictionary<string, string> info,
         RedisEndpoint? primary,
-        CopyState? primaryCopy,
+        ObservedCopy? primaryCopy,
         bool isPrimaryServing,
         long poll,
         bool isSharded)

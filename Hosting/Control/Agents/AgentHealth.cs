@@ -1,0 +1,66 @@
+using NodeAgent.Core.Messages;
+using RedisLib;
+using RedisLib.Administration;
+
+namespace RedisTopologies.Hosting.Control.Agents;
+
+/// <summary>Combines what the servers of a topology report with what their agents know. This type performs no I/O.</summary>
+/// <param name="agents">The status of each agent that has replied, keyed by its server's endpoint.</param>
+/// <param name="primary">The node that its agent has confirmed as the primary, or null.</param>
+/// <param name="canDemote">Whether an operator has to demote a second primary.</param>
+internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus> agents, RedisEndpoint? primary, bool canDemote)
+{
+    /// <summary>The end of the problem text of a node that can be demoted.</summary>
+    public const string DemoteRemedy = "Run the 'demote' command on it to make it a replica, which discards the writes that only it has";
+
+    /// <summary>The master that an agent gives its server while it knows no primary.</summary>
+    private static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
+
+    /// <summary>Returns a description in which only the confirmed primary counts, and which has the agents' problems.</summary>
+    /// <param name="observed">What the servers have reported.</param>
+    /// <param name="wait">The text that says what the topology is waiting for, or null.</param>
+    /// <param name="findNode">Returns the endpoint of a node, or null if there is no node with that name.</param>
+    public TopologyDescription Apply(TopologyDescription observed, string? wait, Func<string, RedisEndpoint?> findNode)
+    {
+        var nodes = observed.Nodes.Select(node => node with
+        {
+            Problem = FindProblem(node),
+            MasterEndpoint = node.MasterEndpoint != Nowhere ? node.MasterEndpoint
+                : agents.GetValueOrDefault(node.Endpoint)?.Copy?.Source is { } source && findNode(source) != node.Endpoint
+                    ? findNode(source)
+                : null,
+        }).ToList();
+        var general = observed.Problems.Except(observed.Nodes.Select(node => node.Problem).OfType<string>());
+        string[] problems = [.. general.Prepend(wait).Concat(nodes.Select(node => node.Problem)).OfType<string>()];
+        var isWritable = primary is { } confirmed && agents.GetValueOrDefault(confirmed)?.Copy is not { IsOpen: false };
+        return observed with
+        {
+            Health = !isWritable || observed.Health == TopologyHealth.Unhealthy ? TopologyHealth.Unhealthy
+                : problems.Length > 0 ? TopologyHealth.Degraded
+                : TopologyHealth.Healthy,
+            Problems = problems,
+            Masters = primary is { } only ? [only] : [],
+            Nodes = nodes,
+        };
+    }
+
+    private string? FindProblem(NodeDescription node)
+    {
+        var agent = agents.GetValueOrDefault(node.Endpoint);
+        var own = agent is null ? "its agent isn't responding" : agent.Problem?.TrimEnd('.');
+        var problem = own is null ? null : $"{node.Endpoint}: {own}";
+        return node.Role switch
+        {
+            NodeRole.Master when node.Endpoint == primary => problem,
+            NodeRole.Master when primary is not null && canDemote =>
+                $"{node.Endpoint}: reports that it is the primary, but so does {primary}. {DemoteRemedy}",
+            NodeRole.Master when primary is not null => $"{node.Endpoint}: has been replaced by {primary}, and will become a replica",
+            NodeRole.Master => problem ?? $"{node.Endpoint}: was replaced, so its data is outdated. Start or resume the promoted node",
+            NodeRole.Replica when agent?.Copy is { HasDiverged: true } && primary is not null && canDemote =>
+                $"{node.Endpoint}: was a second primary, and may have writes that {primary} lacks. {DemoteRemedy}",
+            NodeRole.Replica => problem ?? node.Problem,
+            NodeRole.Sentinel => node.Problem ?? problem,
+            _ => node.Problem,
+        };
+    }
+}
