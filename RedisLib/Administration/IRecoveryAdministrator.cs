@@ -2,7 +2,7 @@ namespace RedisLib.Administration;
 
 /// <summary>
 /// Replaces a master that is down, even if that loses writes. <see cref="TopologyAdministrator.Create"/> returns an implementation of this
-/// interface for every mode except <see cref="RedisMode.Raft"/>.
+/// interface for <see cref="RedisMode.Cluster"/>.
 /// </summary>
 internal interface IRecoveryAdministrator : ITopologyAdministrator
 {

@@ -1,6 +1,6 @@
 namespace RedisLib.Administration;
 
-/// <summary>Describes a promotion that is about to happen. See <see cref="TopologySpecification.SavePromotionIntent"/>.</summary>
+/// <summary>Describes a promotion that is about to happen.</summary>
 /// <param name="OldMaster">The master that is being replaced.</param>
 /// <param name="NewMaster">The replica that is about to be promoted.</param>
 /// <param name="Epoch">

@@ -7,27 +7,6 @@ public sealed partial record TopologySpecification
     /// <summary>Gets the mode of the topology to form.</summary>
     public required RedisMode Mode { get; init; }
 
-    /// <summary>Gets the data nodes that were in sync with each other when they last ran.</summary>
-    /// <remarks>
-    /// A server that restarts from its append-only file loses its replication history. Without this list, multiple nodes that hold data are
-    /// treated as having unrelated datasets and are rejected.
-    /// </remarks>
-    internal IReadOnlyList<RedisEndpoint> LastInSync { get; init; } = [];
-
-    /// <summary>
-    /// Gets the nodes in <see cref="LastInSync"/> that were up to date with the master when it was last seen, or <see langword="null"/> if
-    /// unknown. The other nodes have stale data, so they become replicas and are not chosen as the master.
-    /// </summary>
-    internal IReadOnlyList<RedisEndpoint>? LastCurrent { get; init; }
-
-    /// <summary>Gets a callback that durably records which replica is about to be promoted, or <see langword="null"/>.</summary>
-    /// <remarks>
-    /// Use it if you assign the roles yourself after a restart. In a planned failover, it's called while the master has paused writes and
-    /// the replica has all of them, so it must return quickly. If the failover is then abandoned, the callback receives
-    /// <see langword="null"/> before writes resume. It isn't called in Cluster or Raft mode, where the nodes record their own roles.
-    /// </remarks>
-    internal Action<PromotionIntent?>? SavePromotionIntent { get; init; }
-
     /// <summary>Gets the sentinels. Empty except in <see cref="RedisMode.Sentinel"/> mode.</summary>
     public IReadOnlyList<TopologyNode> Sentinels { get; init; } = [];
 

@@ -7,7 +7,7 @@ namespace RedisLib.Administration.Replication;
 /// The master pauses writes until the replica has caught up, and becomes a replica before the other node is promoted. The server owns the
 /// timeout of every pause, so writes resume even if the caller exits.
 /// </remarks>
-internal sealed class Handover(TopologySpecification specification, AdministeredNodes nodes)
+internal sealed class Handover(AdministeredNodes nodes)
 {
     /// <summary>The default time that the replica has to catch up. It's as long as Redis Cluster allows in a manual failover.</summary>
     public static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
@@ -25,41 +25,9 @@ internal sealed class Handover(TopologySpecification specification, Administered
     /// <exception cref="RedisException">A node rejected a step or didn't respond.</exception>
     public async Task<bool> TryRunAsync(PromotionIntent intent, TimeSpan limit)
     {
-        var save = specification.SavePromotionIntent;
-
-        // The intent says that the replica has every write, so writes are paused from before it's saved until it's withdrawn.
-        var pause = await WritePause.BeginAsync(nodes, save is null ? [] : [intent.OldMaster], 2 * limit, CancellationToken.None)
-            .ConfigureAwait(false);
+        var pause = await WritePause.BeginAsync(nodes, [], CancellationToken.None).ConfigureAwait(false);
         await using var paused = pause.ConfigureAwait(false);
-        if (save is null)
-        {
-            return await TrySwapAsync(intent, limit, pause).ConfigureAwait(false);
-        }
-
-        if (!await TryCatchUpAsync(intent, limit).ConfigureAwait(false))
-        {
-            return false;
-        }
-
-        save(intent);
-        var isRejected = false;
-        try
-        {
-            isRejected = !await TrySwapAsync(intent, limit, pause).ConfigureAwait(false);
-            return !isRejected;
-        }
-        catch (RedisAdministrationException failure) when (failure.InnerException is RedisServerException)
-        {
-            isRejected = true;
-            throw;
-        }
-        finally
-        {
-            if (isRejected)
-            {
-                save(null);
-            }
-        }
+        return await TrySwapAsync(intent, limit, pause).ConfigureAwait(false);
     }
 
     private static async Task RequestAcknowledgmentAsync(NodeConnection replica)
@@ -72,20 +40,6 @@ internal sealed class Handover(TopologySpecification specification, Administered
         {
             // The command stays pending until the connection is closed.
         }
-    }
-
-    private async Task<bool> TryCatchUpAsync(PromotionIntent intent, TimeSpan limit)
-    {
-        var deadline = new Deadline(TimeProvider.System, limit);
-        var last = await DatasetVersion.ReadAsync(nodes, intent.OldMaster, CancellationToken.None).ConfigureAwait(false);
-        var hasCaughtUp = false;
-        await PollAsync(intent, async () =>
-        {
-            var replica = await ReadAsync(intent.NewMaster).ConfigureAwait(false);
-            hasCaughtUp = replica?.GetNumber("master_repl_offset") >= last.Offset;
-            return hasCaughtUp || deadline.HasPassed ? null : $"{intent.NewMaster} has not caught up";
-        }).ConfigureAwait(false);
-        return hasCaughtUp;
     }
 
     private async Task<bool> TrySwapAsync(PromotionIntent intent, TimeSpan limit, WritePause pause)

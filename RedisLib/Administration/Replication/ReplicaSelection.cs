@@ -33,17 +33,6 @@ internal static class ReplicaSelection
     }
 
     /// <summary>
-    /// Selects the replica to promote by force: the most up-to-date one or, even if it lags behind the others or has restarted, the
-    /// requested one.
-    /// </summary>
-    /// <inheritdoc cref="Choose" path="/param"/>
-    /// <exception cref="RedisAdministrationException">No replica is eligible, or the requested replica can't be promoted.</exception>
-    public static RedisEndpoint ChooseForced(
-        IReadOnlyList<DataNodeReport> reports, RedisEndpoint? requested, IReadOnlySet<RedisEndpoint>? neverPromoted = null) =>
-        reports.FirstOrDefault(report => report.Endpoint == requested && report.Role is { Role: NodeRole.Replica, IsCopying: false })
-            ?.Endpoint ?? ChooseAfterFailure(reports, requested, neverPromoted);
-
-    /// <summary>
     /// Selects the most up-to-date replica to replace a master that has exited. A requested replica that lags behind is rejected because it
     /// can no longer catch up.
     /// </summary>

@@ -3,19 +3,19 @@ using System.Collections.Immutable;
 namespace RedisLib.Administration.Replication;
 
 /// <summary>Configures data nodes as one master and its replicas.</summary>
-internal sealed class ReplicationFormation(TopologySpecification specification, AdministeredNodes nodes)
+internal sealed class ReplicationFormation(AdministeredNodes nodes)
 {
     private const string RecoveryHint = "Run REPLICAOF on the nodes that should become replicas. This discards their data.";
 
     /// <summary>
-    /// The data nodes that have been in sync with this topology, during the previous run or the current one. If one of them restarts as a
-    /// master, its data is known to come from this topology.
+    /// The data nodes that have been in sync with this topology. If one of them restarts as a master, its data is known to come
+    /// from this topology.
     /// </summary>
     /// <remarks>Health checks and repairs can update the set concurrently.</remarks>
-    private ImmutableHashSet<RedisEndpoint> _syncedNodes = [.. specification.LastInSync];
+    private ImmutableHashSet<RedisEndpoint> _syncedNodes = [];
 
     /// <summary>The nodes that were up to date with the master when the topology was last in sync, or null if unknown.</summary>
-    private ImmutableHashSet<RedisEndpoint>? _current = specification.LastCurrent?.ToImmutableHashSet();
+    private ImmutableHashSet<RedisEndpoint>? _current;
 
     /// <summary>
     /// Chooses the master. A master that already has replicas is preferred, followed by the last known master. Among several other masters,
@@ -130,10 +130,6 @@ internal sealed class ReplicationFormation(TopologySpecification specification, 
             timeout,
             $"syncing with {master}",
             cancellationToken);
-
-    /// <summary>Records that a demoted node has synchronized with the master, so neither has data from outside this topology.</summary>
-    public void MarkSynced(RedisEndpoint node, RedisEndpoint master) =>
-        ImmutableInterlocked.Update(ref _syncedNodes, members => members.Add(node).Add(master));
 
     /// <summary>
     /// Stops treating a node as in sync if it acts as a second master and has accepted writes. Otherwise, after a restart it would be

@@ -29,21 +29,15 @@ internal sealed class WritePause : IAsyncDisposable
 
     /// <summary>Pauses writes on the given masters.</summary>
     /// <exception cref="RedisAdministrationException">A node didn't respond or is older than Redis 6.2.</exception>
-    public static Task<WritePause> BeginAsync(
-        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken) =>
-        BeginAsync(nodes, masters, Limit + Margin, cancellationToken);
-
-    /// <summary>Pauses writes on the given masters for at most the specified time.</summary>
-    /// <exception cref="RedisAdministrationException">A node didn't respond or is older than Redis 6.2.</exception>
     public static async Task<WritePause> BeginAsync(
-        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, TimeSpan duration, CancellationToken cancellationToken)
+        AdministeredNodes nodes, IEnumerable<RedisEndpoint> masters, CancellationToken cancellationToken)
     {
         var pause = new WritePause(nodes);
         try
         {
             foreach (var master in masters)
             {
-                await pause.ExtendAsync(master, duration, cancellationToken).ConfigureAwait(false);
+                await pause.ExtendAsync(master, Limit + Margin, cancellationToken).ConfigureAwait(false);
             }
 
             return pause;

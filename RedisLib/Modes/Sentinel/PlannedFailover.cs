@@ -23,7 +23,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
     /// <summary>The time that the sentinel has to end its failover. It takes longer only if it has stalled and entered TILT mode.</summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Handover _handover = new(specification, nodes);
+    private readonly Handover _handover = new(nodes);
     private readonly SentinelHello _hello = new(specification, nodes);
 
     /// <summary>Promotes a replica, and waits until every node that responds has its new role.</summary>
@@ -120,7 +120,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
     {
         var limit = TimeSpan.FromTicks(Math.Min(specification.DownAfter.Ticks / 2, Handover.CatchUpTimeout.Ticks));
         if (!await _handover.TryRunAsync(intent, limit).ConfigureAwait(false)
-            && !(await steps.TryHoldAsync(isMasterDown: false).ConfigureAwait(false)
+            && !(await steps.TryHoldAsync().ConfigureAwait(false)
                 && await _handover.TryRunAsync(intent, 2 * Handover.CatchUpTimeout).ConfigureAwait(false)))
         {
             throw new RedisAdministrationException($"{intent.NewMaster} didn't catch up, so {intent.OldMaster} is still the primary.");
@@ -169,7 +169,7 @@ internal sealed class PlannedFailover(TopologySpecification specification, Admin
         await Task.WhenAll(
             nodes.SaveConfigurationAsync(promoted, CancellationToken.None),
             nodes.SaveConfigurationAsync(old, CancellationToken.None),
-            new ForcedRoleChanges(nodes).RepointAsync(roles.Where(one => one.Role?.Master == old && one.Endpoint != promoted), promoted))
+            new ReplicaRepointing(nodes).RepointAsync(roles.Where(one => one.Role?.Master == old && one.Endpoint != promoted), promoted))
             .ConfigureAwait(false);
         foreach (var type in (string[])["normal", "pubsub"])
         {

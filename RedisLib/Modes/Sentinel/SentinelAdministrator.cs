@@ -7,8 +7,7 @@ namespace RedisLib.Modes.Sentinel;
 /// <summary>
 /// Sets up a master with replicas and configures sentinels to monitor it. After setup, the sentinels determine which node is the master.
 /// </summary>
-internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes)
-    : IRecoveryAdministrator, INodeAdministrator
+internal sealed class SentinelAdministrator(TopologySpecification specification, AdministeredNodes nodes) : INodeAdministrator
 {
     /// <summary>The default interval at which sentinels send INFO, which is how they discover replicas.</summary>
     private const int DefaultInfoMilliseconds = 10_000;
@@ -16,7 +15,7 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
     /// <summary>The INFO interval while nodes are added or removed. Sentinels use the same interval during a failover.</summary>
     private const int ResizeInfoMilliseconds = 1000;
 
-    private readonly ReplicationFormation _replication = new(specification, nodes);
+    private readonly ReplicationFormation _replication = new(nodes);
     private readonly SentinelSteps _steps = new(specification, nodes);
     private readonly SentinelHello _hello = new(specification, nodes);
 
@@ -83,61 +82,6 @@ internal sealed class SentinelAdministrator(TopologySpecification specification,
             .ConfigureAwait(false);
         nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), result.OldMaster, result.NewMaster);
         return result;
-    }
-
-    public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
-    {
-        var initial = await FindNewestSentinelAsync(cancellationToken).ConfigureAwait(false);
-        var oldMaster = initial.CurrentMaster!.Value;
-        try
-        {
-            // Keep the sentinels from promoting a second replica.
-            _ = await _steps.TryHoldAsync(isMasterDown: true).ConfigureAwait(false);
-            await AdministeredNodes.PollAsync(
-                async token => Array.Find(await _steps.ReadAsync(token).ConfigureAwait(false), one => one.IsFailingOver) is { } busy
-                    ? $"{busy.Endpoint} has not finished another failover"
-                    : null,
-                AdministeredNodes.FailoverTimeout,
-                $"failover to {replica}",
-                cancellationToken).ConfigureAwait(false);
-            var roles = await nodes.ReadForChangeAsync(
-                nodes.ReadRolesAsync,
-                read => read.Where(node => node.Role is null).Select(node => node.Endpoint).Intersect([oldMaster, replica]),
-                cancellationToken).ConfigureAwait(false);
-            var sentinels = await _steps.ReadAsync(cancellationToken).ConfigureAwait(false);
-            var newest = FindNewest(sentinels);
-            if (newest.CurrentMaster != oldMaster)
-            {
-                return newest.Master!.ConfigEpoch > initial.Master!.ConfigEpoch
-                    ? new FailoverResult(oldMaster, newest.CurrentMaster!.Value, MayHaveLostWrites: true)
-                    : throw new RedisAdministrationException("The sentinels don't agree on the primary yet. Try again.");
-            }
-
-            if (Array.Find(roles, node => node.Endpoint == oldMaster)?.Role?.Role == NodeRole.Master)
-            {
-                throw new RedisAdministrationException($"The primary {oldMaster} is responding. Perform a normal failover instead.");
-            }
-
-            _ = ReplicaSelection.ChooseForced(roles, replica);
-            specification.SavePromotionIntent?.Invoke(new(oldMaster, replica, newest.Master!.ConfigEpoch));
-            await nodes.RunAsync(replica, RedisCommand.Create("REPLICAOF", "NO", "ONE"), CancellationToken.None).ConfigureAwait(false);
-            if (!await _hello.AnnounceAsync(replica, sentinels, _ => true).ConfigureAwait(false))
-            {
-                throw new RedisAdministrationException(
-                    $"The sentinels didn't accept {replica} as the primary, because they didn't respond or started their own failover.");
-            }
-
-            await nodes.SaveConfigurationAsync(replica, CancellationToken.None).ConfigureAwait(false);
-            await FailoverAnnouncement.PublishAsync(nodes, replica, CancellationToken.None).ConfigureAwait(false);
-            var others = roles.Where(node => node.Role?.Role == NodeRole.Replica && node.Endpoint != replica);
-            await new ForcedRoleChanges(nodes).RepointAsync(others, replica).ConfigureAwait(false);
-            nodes.Logger.FailedOver(ModeNames.Of(specification.Mode), oldMaster, replica);
-            return new FailoverResult(oldMaster, replica, MayHaveLostWrites: true);
-        }
-        finally
-        {
-            await _steps.RestoreAsync(await _steps.ReadAsync(CancellationToken.None).ConfigureAwait(false)).ConfigureAwait(false);
-        }
     }
 
     public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];

@@ -19,7 +19,7 @@ internal sealed record SentinelInstance(RedisEndpoint Endpoint, IReadOnlyList<st
     /// <summary>The quorum of a muted sentinel. It's unreachable, so the sentinel leaves automatic failovers to the others.</summary>
     public const int MutedQuorum = 1000;
 
-    /// <summary>The down-after-milliseconds value of a held sentinel, which never considers the master down.</summary>
+    /// <summary>The down-after-milliseconds value that an interrupted promotion by version 0.7 can leave in a sentinel's file.</summary>
     public const int HeldMilliseconds = int.MaxValue;
 
     /// <summary>Gets a value indicating whether the sentinel that reported this master can't change the roles of servers.</summary>

@@ -52,13 +52,9 @@ internal sealed class SentinelSteps(TopologySpecification specification, Adminis
         TrySetAsync(sentinel, "rename-command", "SLAVEOF", "SLAVEOF", "quorum", specification.Quorum);
 
     /// <summary>Keeps the sentinels from considering the master down. Returns whether too few of them remain to reach the quorum.</summary>
-    /// <param name="isMasterDown">
-    /// <see langword="true"/> to suspend automatic failover until it's restored, or <see langword="false"/> to only delay it.
-    /// </param>
-    public async Task<bool> TryHoldAsync(bool isMasterDown)
+    public async Task<bool> TryHoldAsync()
     {
-        var milliseconds = isMasterDown ? SentinelInstance.HeldMilliseconds : HandoverMilliseconds;
-        var held = await Task.WhenAll(nodes.Sentinels.Select(sentinel => TrySetAsync(sentinel, "down-after-milliseconds", milliseconds)))
+        var held = await Task.WhenAll(nodes.Sentinels.Select(one => TrySetAsync(one, "down-after-milliseconds", HandoverMilliseconds)))
             .ConfigureAwait(false);
         return held.Count(isHeld => !isHeld) < specification.Quorum;
     }

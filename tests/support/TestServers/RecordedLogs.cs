@@ -11,8 +11,15 @@ public sealed class RecordedLogs : ILoggerProvider, ILoggerFactory
     /// <summary>Gets the log entries recorded so far.</summary>
     public IReadOnlyCollection<RecordedLine> Entries => _entries;
 
+    /// <summary>Gets a callback that runs before the code that logs an entry continues.</summary>
+    public Action<RecordedLine>? OnLine { get; init; }
+
     /// <inheritdoc/>
-    public ILogger CreateLogger(string categoryName) => new Recorder(categoryName, _entries);
+    public ILogger CreateLogger(string categoryName) => new Recorder(categoryName, line =>
+    {
+        _entries.Enqueue(line);
+        OnLine?.Invoke(line);
+    });
 
     /// <summary>Does nothing, because this factory doesn't forward messages to other providers.</summary>
     public void AddProvider(ILoggerProvider provider)
@@ -22,7 +29,7 @@ public sealed class RecordedLogs : ILoggerProvider, ILoggerFactory
     /// <inheritdoc/>
     public void Dispose() => _entries.Clear();
 
-    private sealed class Recorder(string category, ConcurrentQueue<RecordedLine> entries) : ILogger
+    private sealed class Recorder(string category, Action<RecordedLine> record) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -31,7 +38,7 @@ public sealed class RecordedLogs : ILoggerProvider, ILoggerFactory
 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            entries.Enqueue(new RecordedLine(
+            record(new RecordedLine(
                 category,
                 logLevel,
                 formatter(state, exception),

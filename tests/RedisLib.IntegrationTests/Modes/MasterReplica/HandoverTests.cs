@@ -70,10 +70,10 @@ public sealed class HandoverTests
         await using var nodes = new AdministeredNodes(specification, NullLoggerFactory.Instance);
         await nodes.WaitUntilReadyAsync(nodes.DataNodes, CancellationToken.None);
         await nodes[proxy.Endpoint].ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "replica-announce-port", proxy.Endpoint.Port));
-        var formation = new ReplicationFormation(specification, nodes);
+        var formation = new ReplicationFormation(nodes);
         await formation.FollowAsync(master.Endpoint, CancellationToken.None);
         await formation.WaitUntilSyncedAsync(master.Endpoint, AdministeredNodes.StepTimeout, CancellationToken.None);
         var intent = new PromotionIntent(master.Endpoint, proxy.Endpoint, Epoch: 0);
-        await test(master, proxy, nodes, () => new Handover(specification, nodes).TryRunAsync(intent, Handover.CatchUpTimeout));
+        await test(master, proxy, nodes, () => new Handover(nodes).TryRunAsync(intent, Handover.CatchUpTimeout));
     }
 }

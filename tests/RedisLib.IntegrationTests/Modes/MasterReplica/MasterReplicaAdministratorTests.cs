@@ -40,8 +40,7 @@ public sealed class MasterReplicaAdministratorTests
         var reload = loading.ExecuteAsync(RedisCommand.Create("DEBUG", "RELOAD")).AsTask();
         await Eventually.Is(async () => (await probe.SendAsync(RedisCommand.Create("PING"))).ErrorCode == "LOADING");
 
-        await using var administrator = TopologyAdministrator.Create(
-            servers.Specification with { LastInSync = [.. servers.DataNodes.Select(server => server.Endpoint)] });
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
 
         await reload;
@@ -224,10 +223,18 @@ public sealed class MasterReplicaAdministratorTests
     public async Task An_empty_master_resumes_only_if_its_file_shows_that_its_keys_were_deleted(bool wereDeleted, int keys)
     {
         await using var servers = await MasterReplicaServers.StartAsync(replicas: 1, configLines: "appendonly yes");
-        var nodes = servers.DataNodes.Select(node => node.Endpoint).ToArray();
+        await using var nodes = new AdministeredNodes(servers.Specification, NullLoggerFactory.Instance);
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, CancellationToken.None);
+        var formation = new ReplicationFormation(nodes);
+        await formation.FollowAsync(nodes.DataNodes[0], CancellationToken.None);
+        await formation.WaitUntilSyncedAsync(nodes.DataNodes[0], AdministeredNodes.StepTimeout, CancellationToken.None);
+        await Eventually.Is(async () => (await nodes[nodes.DataNodes[1]].ExecuteAsync(RedisCommand.Create("INFO", "persistence")))
+            .AsString().Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal));
         await using (var master = await ConnectAsync(servers.DataNodes[0]))
         await using (var replica = await ConnectAsync(servers.DataNodes[1]))
         {
+            await replica.ExecuteAsync(RedisCommand.Create("REPLICAOF", "NO", "ONE"));
+            await replica.ExecuteAsync(RedisCommand.Create("CONFIG", "REWRITE"));
             await replica.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
             if (wereDeleted)
             {
@@ -238,33 +245,28 @@ public sealed class MasterReplicaAdministratorTests
 
         await Task.WhenAll(servers.DataNodes.Select(node => node.StopAsync()));
         await Task.WhenAll(servers.DataNodes.Select(node => node.RestartAsync()));
-        await using var administrator = TopologyAdministrator.Create(
-            servers.Specification with { LastInSync = nodes, LastCurrent = nodes });
+        await nodes.WaitUntilReadyAsync(nodes.DataNodes, CancellationToken.None);
 
         // A rejected write must not count as a change to the replica's data.
         await using var early = await ConnectAsync(servers.DataNodes[1]);
         await early.ExecuteAsync(RedisCommand.Create("CONFIG", "SET", "min-replicas-to-write", 1));
         Assert.True((await early.SendAsync(RedisCommand.Create("SET", "early", "value"))).IsError);
 
-        await administrator.FormAsync(CancellationToken.None);
+        var chosen = await formation.ChooseMasterAsync(lastMaster: null, CancellationToken.None);
+        await formation.FollowAsync(chosen, CancellationToken.None);
+        await formation.WaitUntilSyncedAsync(chosen, AdministeredNodes.StepTimeout, CancellationToken.None);
 
         await using var reader = await ConnectAsync(servers.DataNodes[0]);
         Assert.Equal(keys, (await reader.ExecuteAsync(RedisCommand.Create("DBSIZE"))).AsInt64());
     }
 
     [Fact]
-    public async Task If_only_stale_nodes_have_data_the_error_lists_their_key_counts_and_recommends_none()
+    public void If_only_stale_nodes_have_data_the_error_lists_their_key_counts_and_recommends_none()
     {
-        await using var servers = await MasterReplicaServers.StartAsync();
-        var nodes = servers.DataNodes.Select(node => node.Endpoint).ToArray();
-        await using var second = await ConnectAsync(servers.DataNodes[1]);
-        await using var third = await ConnectAsync(servers.DataNodes[2]);
-        await second.ExecuteAsync(RedisCommand.Create("SET", "key", "value"));
-        await third.ExecuteAsync(RedisCommand.Create("MSET", "a", "value", "b", "value"));
-        await using var administrator = TopologyAdministrator.Create(
-            servers.Specification with { LastInSync = nodes, LastCurrent = [nodes[0]] });
+        RedisEndpoint[] nodes = [new("a", 6379), new("b", 6379), new("c", 6379)];
+        var counts = new KeyCounts([(nodes[0], 0), (nodes[1], 1), (nodes[2], 2)]);
 
-        var error = await Assert.ThrowsAsync<RedisAdministrationException>(() => administrator.FormAsync(CancellationToken.None));
+        var error = Assert.Throws<RedisAdministrationException>(() => counts.ChooseMaster(nodes[0], current: [nodes[0]]));
 
         Assert.StartsWith(
             $"Only {nodes[1]} (keys: 1) and {nodes[2]} (keys: 2) hold data, but that data was behind",

@@ -13,11 +13,9 @@ namespace RedisLib.IntegrationTests.Modes.Sentinel;
 /// </summary>
 public sealed class FailoverAnnouncementTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [Fact]
     [Trait("Duration", "Long")]
-    public async Task StackExchange_Redis_detects_the_new_master_without_its_periodic_role_check(bool isMasterDown)
+    public async Task StackExchange_Redis_detects_the_new_master_without_its_periodic_role_check()
     {
         await using var servers = await SentinelServers.StartAsync();
         await using var administrator = TopologyAdministrator.Create(servers.Specification with { DownAfter = TimeSpan.FromMinutes(1) });
@@ -27,15 +25,7 @@ public sealed class FailoverAnnouncementTests
             $"{sentinels},serviceName={SentinelServers.ServiceName},configCheckSeconds=0,keepAlive=3600");
         var target = servers.DataNodes[1].Endpoint;
 
-        if (isMasterDown)
-        {
-            await servers.DataNodes[0].KillAsync();
-            await ((IRecoveryAdministrator)administrator).PromoteAsync(target, CancellationToken.None);
-        }
-        else
-        {
-            await administrator.FailOverAsync(target, CancellationToken.None);
-        }
+        await administrator.FailOverAsync(target, CancellationToken.None);
 
         await Eventually.Is(() => !client.GetServer($"{target}").IsReplica);
         Assert.True(await client.GetDatabase().StringSetAsync("key", "value"));
@@ -54,7 +44,7 @@ public sealed class FailoverAnnouncementTests
         var (old, successor) = (nodes.DataNodes[0], nodes.DataNodes[1]);
         await using var client = await ConnectionMultiplexer.ConnectAsync($"{successor},configChannel=");
         var messages = await client.GetSubscriber().SubscribeAsync(RedisChannel.Literal("__Booksleeve_MasterChanged"));
-        Assert.True(await new Handover(servers.Specification, nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
+        Assert.True(await new Handover(nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
 
         await administrator.FormAsync(CancellationToken.None);
 

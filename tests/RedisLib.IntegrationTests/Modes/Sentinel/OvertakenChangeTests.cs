@@ -54,7 +54,7 @@ public sealed class OvertakenChangeTests
             });
         }
 
-        await new ForcedRoleChanges(nodes).RepointAsync([report], successor);
+        await new ReplicaRepointing(nodes).RepointAsync([report], successor);
 
         var role = RoleReply.ParseInfo(await replica.SendAsync("INFO", "replication"))!;
         Assert.Equal(promotedBefore is null ? successor : null, role.Master);

@@ -188,16 +188,19 @@ public sealed class SentinelAdministratorTests
     {
         await using var servers = await SentinelServers.StartAsync();
         var leader = servers.Sentinels[0];
-        var fault = Task.CompletedTask;
-        await using var administrator = TopologyAdministrator.Create(servers.Specification with
+        Task? fault = null;
+        using var logs = new RecordedLogs
         {
-            SavePromotionIntent = _ => fault = stalls ? Task.Run(leader.Pause) : leader.KillAsync(),
-        });
+            OnLine = line => fault ??= line.Text != $"{servers.DataNodes[0].Endpoint}: FAILOVER" ? null
+                : stalls ? Task.Run(leader.Pause)
+                : leader.KillAsync(),
+        };
+        await using var administrator = TopologyAdministrator.Create(servers.Specification, logs);
         await administrator.FormAsync(CancellationToken.None);
 
         var result = await administrator.FailOverAsync(null, CancellationToken.None);
 
-        await fault;
+        await fault!;
         Assert.False(result.MayHaveLostWrites);
         Assert.Contains("+failover-state-wait-promotion", leader.Log, StringComparison.Ordinal);
         var description = await administrator.DescribeAsync(CancellationToken.None);
@@ -236,7 +239,7 @@ public sealed class SentinelAdministratorTests
         var (old, successor) = (nodes.DataNodes[0], nodes.DataNodes[1]);
         await ReplicaPriorities.PreferAsync(nodes, await nodes.ReadPrioritiesAsync(CancellationToken.None), successor);
         Assert.True(await new SentinelSteps(servers.Specification, nodes).TryMuteAsync(nodes.Sentinels[0]));
-        Assert.True(await new Handover(servers.Specification, nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
+        Assert.True(await new Handover(nodes).TryRunAsync(new(old, successor, 0), Handover.CatchUpTimeout));
 
         await administrator.FormAsync(CancellationToken.None);
 
@@ -253,7 +256,7 @@ public sealed class SentinelAdministratorTests
         await using var nodes = new AdministeredNodes(topology.Servers.Specification, NullLoggerFactory.Instance);
         await nodes.WaitUntilReadyAsync(nodes.Sentinels, CancellationToken.None);
         var master = topology.Connection.MasterEndpoint!.Value;
-        Assert.True(await new SentinelSteps(topology.Servers.Specification, nodes).TryHoldAsync(isMasterDown: false));
+        Assert.True(await new SentinelSteps(topology.Servers.Specification, nodes).TryHoldAsync());
 
         await topology.Server(master).KillAsync();
 

@@ -1,7 +1,10 @@
-namespace RedisLib.Administration.Replication;
+using RedisLib.Administration;
+using RedisLib.Administration.Replication;
 
-/// <summary>Changes the roles of nodes at an operator's request, even if that discards writes.</summary>
-internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
+namespace RedisLib.Modes.Sentinel;
+
+/// <summary>Makes the remaining replicas follow the new master after a planned failover.</summary>
+internal sealed class ReplicaRepointing(AdministeredNodes nodes)
 {
     /// <summary>
     /// How long to wait for replicas to connect to a new master. A partial resynchronization takes milliseconds. A replica that takes
@@ -17,10 +20,8 @@ internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
     {
         try
         {
-            await (nodes.Sentinels.Count > 0
-                ? ReplicateIfUnchangedAsync(replica, master)
-                : ReplicateAsync(replica.Endpoint, master, CancellationToken.None)).ConfigureAwait(false);
-            await WaitUntilSyncedAsync(replica.Endpoint, master, ReconnectTimeout, CancellationToken.None).ConfigureAwait(false);
+            await ReplicateIfUnchangedAsync(replica, master).ConfigureAwait(false);
+            await WaitUntilSyncedAsync(replica.Endpoint, master).ConfigureAwait(false);
         }
         catch (RedisException exception)
         {
@@ -28,17 +29,9 @@ internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
         }
     }));
 
-    /// <summary>Makes a node a replica of the master, without checking whether the node loses data.</summary>
-    /// <exception cref="RedisAdministrationException">The node rejected the command or didn't respond.</exception>
-    public async Task ReplicateAsync(RedisEndpoint node, RedisEndpoint master, CancellationToken cancellationToken)
-    {
-        await nodes.RunAsync(node, RedisCommand.Create("REPLICAOF", master.Host, master.Port), cancellationToken).ConfigureAwait(false);
-        await nodes.SaveConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
-    }
-
     /// <summary>Waits until one node is synchronized with the master.</summary>
     /// <exception cref="RedisAdministrationException">The timeout elapsed.</exception>
-    public Task WaitUntilSyncedAsync(RedisEndpoint node, RedisEndpoint master, TimeSpan timeout, CancellationToken cancellationToken) =>
+    private Task WaitUntilSyncedAsync(RedisEndpoint node, RedisEndpoint master) =>
         AdministeredNodes.PollAsync(
             async token =>
             {
@@ -47,9 +40,9 @@ internal sealed class ForcedRoleChanges(AdministeredNodes nodes)
                     ? null
                     : report.Error ?? $"{node} has not finished synchronizing with {master}";
             },
-            timeout,
+            ReconnectTimeout,
             $"syncing with {master}",
-            cancellationToken);
+            CancellationToken.None);
 
     /// <summary>Makes a replica follow the master, unless a sentinel has promoted or repointed it since the report.</summary>
     /// <remarks>
