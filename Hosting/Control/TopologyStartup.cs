@@ -62,14 +62,17 @@ internal static class TopologyStartup
 
     private static ContainerFileSystemCallbackAnnotation ConfigurationFiles(IRedisNodeResource node, RunningTopology topology) => new()
     {
-        DestinationPath = NodeConfiguration.ContainerConfigurationDirectory,
+        DestinationPath = "/",
         DefaultOwner = topology.Resource.Settings.ContainerUser,
         DefaultGroup = topology.Resource.Settings.ContainerUser,
         Callback = async (_, cancellationToken) =>
         {
             var (name, text) = await topology.Controller.PrepareContainerAsync(node, cancellationToken).ConfigureAwait(false);
-            return topology.Plan.TlsFiles.Prepend(new(name, text))
+            var files = topology.Plan.TlsFiles.Prepend(new(name, text))
                 .Select(file => new ContainerFile { Name = file.Key, Contents = file.Value, Mode = PrivateFiles.FileMode });
+
+            // The agent writes to the directory. If the engine created it, it would belong to root.
+            return [new ContainerDirectory { Name = NodeConfiguration.ContainerConfigurationDirectory[1..], Entries = [.. files] }];
         },
     };
 }

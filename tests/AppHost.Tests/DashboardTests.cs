@@ -304,7 +304,7 @@ public sealed class DashboardTests(SharedRun run)
         return (trace, JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
     }
 
-    private static Task<string> MasterAsync(DashboardPage dashboard) => WaitForRoleAsync(dashboard, SentinelDataNodes, "master");
+    private static Task<string> MasterAsync(DashboardPage dashboard) => WaitForRoleAsync(dashboard, SentinelDataNodes, "primary");
 
     private static Task<string> LeaderAsync(DashboardPage dashboard) => WaitForRoleAsync(dashboard, RaftNodes, "leader");
 

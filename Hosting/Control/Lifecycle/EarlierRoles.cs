@@ -23,7 +23,7 @@ internal sealed record EarlierRoles(string? Primary, IReadOnlyList<string> InSyn
     {
         if (plan.SavedState is not { Master: { } master } saved)
         {
-            return plan is { SavedState: null, Directory.IsPersistent: true } ? Unknown : null;
+            return plan is { SavedState: null or { RolesUnknown: true }, Directory.IsPersistent: true } ? Unknown : null;
         }
 
         var running = plan.IsPersistent ? await QueryAsync(specifications, cancellationToken).ConfigureAwait(false) : null;

@@ -67,6 +67,8 @@ internal sealed class StateRecorder(TopologyPlan plan, ILogger logger)
                 roles?.InSync ?? [])
             {
                 Current = roles?.Current ?? [],
+                RolesUnknown = roles is { Primary: null },
+                SupersededEpoch = roles is null ? null : plan.SavedState?.SupersededEpoch,
                 Members = plan.Membership.Members,
                 Departures = plan.Membership.RemovalCounts,
                 Declared = plan.Shape.Size,

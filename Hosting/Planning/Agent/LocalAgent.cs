@@ -59,8 +59,8 @@ internal static class LocalAgent
         {
             Copies.TryRemove(image, out _);
             throw new DistributedApplicationException(
-                $"the nodes need the .NET runtime from the image {image}. Pull that image, set Workloads:Defaults:RuntimeImage to a copy "
-                + $"of it, or set Runtime to Process. {result.Output} {result.Error}");
+                $"the nodes need the .NET runtime from the image {image}. Pull that image, or set Workloads:Defaults:RuntimeImage to a "
+                + $"copy of it. {result.Output} {result.Error}");
         }
     }
 }

@@ -40,6 +40,10 @@ internal sealed record PersistedState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? SupersededEpoch { get; init; }
 
+    /// <summary>Gets a value indicating whether some nodes may have data without a record, and the last primary isn't known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RolesUnknown { get; init; }
+
     /// <summary>Gets the names of the nodes that were part of the topology. Empty if unknown.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 

@@ -36,28 +36,19 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
         Run("ps", "--all", "--format", "{{.Names}}", "--filter", filter).Split('\n', StringSplitOptions.TrimEntries);
 
     /// <summary>Reads a file from the newest running or stopped container that has the volume or directory mounted.</summary>
-    /// <returns>The lines of the file, or an empty array if there is no such container.</returns>
+    /// <returns>The lines of the file, or an empty array if there is no such container or file.</returns>
     /// <inheritdoc cref="Exists"/>
     public static string[] ReadFromContainer(string name, string path)
     {
         var container = Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim();
-        return container.Length == 0 ? [] : ReadLines(container, path);
+        return container.Length == 0 ? [] : ReadLines(container, path) ?? [];
     }
 
     /// <summary>Reads a file from the volume. The container isn't started, so its image doesn't need a shell.</summary>
     /// <returns>The text of the file, or null if the file doesn't exist.</returns>
     /// <inheritdoc cref="Exists"/>
-    public string? Read(string file)
-    {
-        try
-        {
-            return string.Join('\n', WithContainer(container => ReadLines(container, $"{MountPath}/{file}")));
-        }
-        catch (IOException failure) when (MissingFileErrors.Any(error => failure.Message.Contains(error, StringComparison.Ordinal)))
-        {
-            return null;
-        }
-    }
+    public string? Read(string file) =>
+        WithContainer(container => ReadLines(container, $"{MountPath}/{file}")) is { } lines ? string.Join('\n', lines) : null;
 
     /// <summary>Lists the name, size and modification time of each file that matches the shell patterns, one file per line.</summary>
     /// <inheritdoc cref="Exists"/>
@@ -82,7 +73,7 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
         return result.Succeeded ? result.Output : throw new IOException($"'{command} {arguments[0]}' failed: {result.Error}");
     }
 
-    private static string[] ReadLines(string container, string path)
+    private static string[]? ReadLines(string container, string path)
     {
         var directory = Directory.CreateTempSubdirectory();
         try
@@ -90,6 +81,10 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
             var copy = Path.Combine(directory.FullName, "copy");
             Run("cp", $"{container}:{path}", copy);
             return File.ReadAllLines(copy);
+        }
+        catch (IOException failure) when (MissingFileErrors.Any(error => failure.Message.Contains(error, StringComparison.Ordinal)))
+        {
+            return null;
         }
         finally
         {

@@ -117,7 +117,7 @@ internal sealed class Candidacy(Shard shard)
         shard.Copy is { HasDiverged: true, Position.Epoch: 0 }
         && replies.Find(one => one.Name != _node.Name && one.Copy?.Position > default(Position)) is { } other
             ? $"{_node.Name} and {other.Name} both have data, and it isn't known which is newer. Run "
-                + $"'{_node.Settings.GetPromoteCommand()}' on the node whose data you want to keep, and REPLICAOF on the others."
+                + $"'{_node.Settings.GetPromoteCommand()}' on the node whose data you want to keep. The others discard theirs."
             : null;
 
     private Task<List<NodeStatus>> AskAsync()

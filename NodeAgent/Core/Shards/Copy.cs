@@ -86,8 +86,16 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     }
 
     /// <summary>Ranks loaded data of unknown origin above no data, and by the offset in its snapshot.</summary>
-    public void RankUnknownData(ServerState server) =>
+    /// <remarks>The roles that an AppHost saved don't show whether a node has lost its files since, and created empty ones.</remarks>
+    public void RankUnknownData(ServerState server)
+    {
+        if (!IsLive && !server.HasKeys && _record?.Kind == CopyRecord.Legacy && node.Settings.Local is not null)
+        {
+            (Position, Source, Integrity) = (default, null, Integrity.Partial);
+        }
+
         Position = Position.Epoch > 0 ? Position : new(0, server.HasKeys ? server.Offset + 1 : 0);
+    }
 
     /// <summary>Records that the files are about to change, and returns whether replication can start.</summary>
     public async Task<bool> PrepareToFollowAsync() => _record is null || await SaveAsync(

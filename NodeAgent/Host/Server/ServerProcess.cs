@@ -43,6 +43,12 @@ internal sealed class ServerProcess(IReadOnlyList<string> command)
             start.KillOnParentExit = true;
         }
 
+        // Ctrl+Break reaches a whole process group, but the server must keep running until the agent has handed over its role.
+        if (OperatingSystem.IsWindows())
+        {
+            start.CreateNewProcessGroup = true;
+        }
+
         Process process;
         try
         {

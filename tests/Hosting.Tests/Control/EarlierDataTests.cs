@@ -54,7 +54,7 @@ public sealed class EarlierDataTests : IDisposable
 
         await using var application = await BeginAsync(RedisMode.MasterReplica);
 
-        await WaitForAdviceAsync(application);
+        await WaitForAdviceAsync(application, "REPLICAOF");
         await AssertOriginAsync(application, "cache-1", "cache-1");
         await application.RunAsync("cache-1", "REPLICAOF", "127.0.0.1", ports["cache-2"].Port);
         await application.WaitUntilHealthyAsync("cache");
@@ -62,25 +62,45 @@ public sealed class EarlierDataTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_the_state_file_the_operator_chooses_the_primary()
+    public async Task A_primary_that_has_replaced_its_files_with_empty_ones_does_not_erase_a_replica()
     {
-        await WriteAsync("cache-1", "cache-2");
+        await WriteAsync("cache-2", "cache-3");
+        await File.WriteAllBytesAsync(Path.Combine(_data.Path, "cache-2", "appendonlydir", "appendonly.aof.1.incr.aof"), []);
+        WriteState(RedisMode.MasterReplica, inSync: Nodes, current: ["cache-1", "cache-2"]);
 
         await using var application = await BeginAsync(RedisMode.MasterReplica);
 
-        await WaitForAdviceAsync(application);
+        await application.WaitUntilHealthyAsync("cache");
+        await AssertOriginAsync(application, "cache-3", Nodes);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Without_the_state_file_the_operator_chooses_the_primary(bool isFirstRunInterrupted)
+    {
+        await WriteAsync("cache-1", "cache-2");
+        if (isFirstRunInterrupted)
+        {
+            await using var interrupted = await TestApplication.BeginAsync(builder => builder.AddRedisReplication("cache")
+                .WithRuntime(RedisRuntime.Process).WithDataDirectory(_data.Path)
+                .WithEnvironment("DOTNET_STARTUP_HOOKS", "/missing/keeps-the-agents-from-starting.dll"));
+            await Eventually.Is(() => File.Exists(Path.Combine(_data.Path, TopologyDirectory.StateFile)));
+        }
+
+        await using var application = await BeginAsync(RedisMode.MasterReplica);
+
+        await WaitForAdviceAsync(application, "fail-over-to-this");
         await AssertOriginAsync(application, "cache-1", "cache-1");
         await application.ExecuteAsync("cache-2", "fail-over-to-this");
-        var primary = application.Resource<IRedisNodeResource>("cache-2").GetEndpoint("tcp");
-        await application.RunAsync("cache-1", "REPLICAOF", primary.Host, primary.Port);
         await application.WaitUntilHealthyAsync("cache");
         await AssertOriginAsync(application, "cache-2", Nodes);
     }
 
     public void Dispose() => _data.Dispose();
 
-    private static Task<string> WaitForAdviceAsync(TestApplication application) => application.WaitForPropertyAsync(
-        "cache-1", NodeStatus.ProblemProperty, text => text?.Contains("REPLICAOF", StringComparison.Ordinal) == true);
+    private static Task<string> WaitForAdviceAsync(TestApplication application, string command) => application.WaitForPropertyAsync(
+        "cache-1", NodeStatus.ProblemProperty, text => text?.Contains(command, StringComparison.Ordinal) == true);
 
     private static async Task AssertOriginAsync(TestApplication application, string origin, params string[] nodes)
     {

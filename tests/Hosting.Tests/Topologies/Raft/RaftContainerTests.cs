@@ -12,6 +12,20 @@ namespace Hosting.Tests.Topologies.Raft;
 public sealed class RaftContainerTests
 {
     [RaftNodeContainerFact]
+    public async Task The_image_runs_a_master_replica_topology_although_its_user_is_not_root()
+    {
+        await using var application = await TestApplication.StartAsync(
+            builder => builder.AddRedisReplication("cache").WithRaftNode()
+                .WithImage(ContainerEngine.RaftNodeImage, ContainerEngine.RaftNodeTag),
+            RedisRuntime.Container);
+        await application.RunAsync("cache-1", "SET", "key", "value");
+
+        await application.ExecuteAsync("cache-2", "fail-over-to-this");
+
+        Assert.Equal("value", (await application.RunAsync("cache-2", "GET", "key")).AsString());
+    }
+
+    [RaftNodeContainerFact]
     public async Task A_container_group_replaces_a_killed_leader()
     {
         await using var application = await StartAsync();
