@@ -54,7 +54,7 @@ public sealed class EarlierDataTests : IDisposable
 
         await using var application = await BeginAsync(RedisMode.MasterReplica);
 
-        await WaitForAdviceAsync(application, "REPLICAOF");
+        await WaitForAdviceAsync(application, "'demote'");
         await AssertOriginAsync(application, "cache-1", "cache-1");
         await application.RunAsync("cache-1", "REPLICAOF", "127.0.0.1", ports["cache-2"].Port);
         await application.WaitUntilHealthyAsync("cache");
@@ -82,9 +82,12 @@ public sealed class EarlierDataTests : IDisposable
         await WriteAsync("cache-1", "cache-2");
         if (isFirstRunInterrupted)
         {
-            await using var interrupted = await TestApplication.BeginAsync(builder => builder.AddRedisReplication("cache")
-                .WithRuntime(RedisRuntime.Process).WithDataDirectory(_data.Path)
-                .WithEnvironment("DOTNET_STARTUP_HOOKS", "/missing/keeps-the-agents-from-starting.dll"));
+            await using var interrupted = await TestApplication.BeginAsync(builder =>
+            {
+                builder.AddRedisReplication("cache").WithRuntime(RedisRuntime.Process).WithDataDirectory(_data.Path);
+                builder.Eventing.Subscribe<BeforeResourceStartedEvent>((starting, _) =>
+                    starting.Resource is IRedisNodeResource ? throw new IOException("The node can't start.") : Task.CompletedTask);
+            });
             await Eventually.Is(() => File.Exists(Path.Combine(_data.Path, TopologyDirectory.StateFile)));
         }
 
