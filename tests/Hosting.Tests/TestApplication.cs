@@ -49,6 +49,7 @@ internal sealed class TestApplication : IAsyncDisposable
         {
             builder.Configuration["Workloads:Defaults:RuntimeImage"] = ContainerEngine.RuntimeImage;
             configure(builder);
+            ReserveTargetPorts(builder);
         })));
 
     /// <summary>Starts an application with one topology and waits until the topology is healthy.</summary>
@@ -180,4 +181,15 @@ internal sealed class TestApplication : IAsyncDisposable
 
     private static string? GetProperty(CustomResourceSnapshot snapshot, string property) =>
         snapshot.Properties.FirstOrDefault(one => one.Name == property)?.Value as string;
+
+    /// <summary>Gives projects reserved ports. A parallel test can take a port that the orchestrator chose while the app waits.</summary>
+    private static void ReserveTargetPorts(IDistributedApplicationBuilder builder)
+    {
+        foreach (var endpoint in builder.Resources.OfType<ProjectResource>().Where(project => project.GetReplicaCount() == 1)
+            .SelectMany(project => project.Annotations.OfType<EndpointAnnotation>())
+            .Where(endpoint => endpoint is { IsProxied: true, Port: null, TargetPort: null }))
+        {
+            endpoint.TargetPort = TestServers.FreePorts.Next();
+        }
+    }
 }

@@ -31,7 +31,7 @@ public abstract class FormedTopologyTests(SharedTopology shared, RedisMode mode,
         Assert.Contains(
             mode switch
             {
-                RedisMode.Cluster => "| cache-1 | master |  | 0-5460 |",
+                RedisMode.Cluster => "| cache-1 | primary |  | 0-5460 |",
                 RedisMode.Sentinel => "| cache-sentinel-3 | cache-1 |",
                 _ => "| cache-2 | replica | cache-1 | up |",
             },
