@@ -135,6 +135,10 @@ internal sealed partial class CachePrefixes(IReadOnlyList<KeyUse> keys, IReadOnl
                 (PrefixSupport.Doubtful, $"the word '{word.Value}' often names state"),
             _ when filled is null =>
                 (PrefixSupport.Doubtful, "the drill didn't see a GET request store more than a flag or a number after a miss"),
+
+            // The drill attributes commands by time, so it can't be sure which of two requests has filled the key.
+            _ when uses.Find(one => one.Command.IsAction && one.Command.Request.StartsWith("GET ", StringComparison.Ordinal)) is { } use =>
+                (PrefixSupport.Doubtful, $"{use.Command.Request} also uses those keys, and it may change something"),
             _ when OwnedKey.IsMatch(filled.Name) => (PrefixSupport.Doubtful, "the prefix matches all other data of a user or tenant"),
             _ when NestedKey.IsMatch(filled.Name) =>
                 (PrefixSupport.Doubtful, "the prefix ends before an identifier, so it can match other keys that the drill didn't see"),

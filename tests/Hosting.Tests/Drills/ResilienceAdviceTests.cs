@@ -157,6 +157,10 @@ public sealed class ResilienceAdviceTests
         var read = new RequestCommand("GET /checkout/confirm", "api", new(SignalKind.Read, "HMGET", key.Pattern), IsAction: true);
 
         Assert.Equal(PrefixSupport.None, new CachePrefixes([key], [new(read, key.Library, key)]).Evaluate(key).Support);
+
+        var other = read with { Request = "GET /products", IsAction = false };
+        var shared = new CachePrefixes([key], [new(other, key.Library, key), new(read, key.Library, key)]);
+        Assert.Equal(PrefixSupport.Doubtful, shared.Evaluate(key).Support);
     }
 
     [Fact]
