@@ -183,7 +183,7 @@ internal sealed class TestApplication : IAsyncDisposable
         snapshot.Properties.FirstOrDefault(one => one.Name == property)?.Value as string;
 
     /// <summary>Gives projects reserved ports. A parallel test can take a port that the orchestrator chose while the app waits.</summary>
-    private static void ReserveTargetPorts(IDistributedApplicationBuilder builder)
+    public static void ReserveTargetPorts(IDistributedApplicationBuilder builder)
     {
         foreach (var endpoint in builder.Resources.OfType<ProjectResource>().Where(project => project.GetReplicaCount() == 1)
             .SelectMany(project => project.Annotations.OfType<EndpointAnnotation>())

@@ -28,6 +28,7 @@ internal sealed class DrilledApplication(KitApplication kit) : IAsyncDisposable
                 (options.Baseline, options.RecoveryTimeout) = (TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(60));
                 (options.ReportDirectory, options.AnswerFile) = (application!.Reports.Path, application.AnswerFile);
             }));
+            TestApplication.ReserveTargetPorts(builder);
         }));
     }
 

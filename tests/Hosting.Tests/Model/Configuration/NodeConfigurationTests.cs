@@ -111,6 +111,7 @@ public sealed class NodeConfigurationTests
         cluster-service-name cache
         raft.secret known-to-members
         enable-debug-command local
+        trace-spans-per-second 0
         raft.election-timeout 600
 
         """,
