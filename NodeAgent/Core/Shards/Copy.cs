@@ -221,6 +221,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         IsSaved = IsSaved,
         HasDiverged = HasDiverged,
         IsExact = IsLive || Integrity == Integrity.Whole,
+        LoadedNoKeys = !IsLive && _lastLoaded is { HasKeys: false },
         LeftEarly = ballots.LeftEarly && !IsLive,
         ServerCount = ballots.ServerCount,
     };

@@ -168,6 +168,7 @@ internal sealed class Election
         vote is { Primary: PrimaryView.Present, Ballot.Primary: { } name } && Find(name) is null;
 
     /// <summary>Returns the best of some copies, or null if there are none.</summary>
+    /// <remarks>After a crash, the records of two replicas can be equal although only one of them has received the first keys.</remarks>
     private NodeStatus? Choose(List<NodeStatus> copies)
     {
         var origin = copies.Find(IsOrigin);
@@ -176,6 +177,7 @@ internal sealed class Election
             .ThenBy(one => IsBehindItsPrimary(one, copies))
             .ThenByDescending(one => one.Copy!.Position)
             .ThenByDescending(one => one.Copy!.IsExact)
+            .ThenBy(one => one.Copy is { IsExact: false, LoadedNoKeys: true, Position.Epoch: > 0 })
             .ThenBy(one => one.IsStopping || one.Copy!.IsSurplus)
             .ThenByDescending(one => one.Name == Ballot.Primary)
             .ThenBy(one => one.Copy!.Priority)

@@ -13,6 +13,15 @@ public sealed class ElectionTests
         Assert.Equal("n-2", Elect(Floors(), Copy(100), Copy(100) with { IsExact = true }));
 
     [Fact]
+    public void An_empty_replica_does_not_erase_one_with_the_same_record()
+    {
+        var replica = Copy(0) with { Source = null };
+
+        Assert.Equal("n-1", Elect(Floors(), replica, replica));
+        Assert.Equal("n-2", Elect(Floors(), replica with { LoadedNoKeys = true }, replica));
+    }
+
+    [Fact]
     public void A_primary_that_lost_power_outranks_the_record_of_a_replica_that_crashed() =>
         Assert.Equal("n-1", Elect(Floors(), Copy(0), Copy(80)));
 
