@@ -43,7 +43,7 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the position is from the running server or from a clean shutdown.</summary>
     public bool IsExact { get; init; }
 
-    /// <summary>Gets a value indicating whether the server has loaded no keys from its files, and hasn't synchronized since.</summary>
+    /// <summary>Gets a value indicating whether the server started with an empty dataset and hasn't synchronized yet.</summary>
     public bool LoadedNoKeys { get; init; }
 
     /// <summary>Gets the server's ID in a cluster, or null. A node that has lost its volume has the same name, but a new ID.</summary>

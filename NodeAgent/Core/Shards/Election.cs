@@ -168,7 +168,10 @@ internal sealed class Election
         vote is { Primary: PrimaryView.Present, Ballot.Primary: { } name } && Find(name) is null;
 
     /// <summary>Returns the best of some copies, or null if there are none.</summary>
-    /// <remarks>After a crash, the records of two replicas can be equal although only one of them has received the first keys.</remarks>
+    /// <remarks>
+    /// A record's offset can be out of date after a crash, so replicas with different data can report the same position. In that case, a
+    /// replica that has keys is preferred over an empty one.
+    /// </remarks>
     private NodeStatus? Choose(List<NodeStatus> copies)
     {
         var origin = copies.Find(IsOrigin);

@@ -95,7 +95,7 @@ public sealed class RewriteTests : IDisposable
         using var server = _folder.Start("auto-aof-rewrite-min-size 10kb", "auto-aof-rewrite-percentage 100");
         using var connection = server.Connect();
 
-        // Write about 13 KB. Twice the minimum size could start a second rewrite, which would replace the files of the first.
+        // Write about 13 KB, which is enough to trigger one rewrite but not a second one.
         for (var i = 0; i < 100; i++)
         {
             connection.Execute($"SET k {new string('v', 100)}");
