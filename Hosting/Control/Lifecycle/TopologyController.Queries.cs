@@ -34,9 +34,11 @@ internal sealed partial class TopologyController
         using var either = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
         try
         {
-            // Ignore the current observation, because it may predate the caller's change.
-            while (!condition(await Observer.NextAsync(PollInterval, either.Token).ConfigureAwait(false)))
+            // Start a new poll, because the current observation and any poll in progress may predate the caller's change.
+            var next = Description is null ? Observer.NextAsync(PollInterval, either.Token) : Observer.PollAsync(either.Token);
+            while (!condition(await next.ConfigureAwait(false)))
             {
+                next = Observer.NextAsync(PollInterval, either.Token);
             }
 
             return true;
