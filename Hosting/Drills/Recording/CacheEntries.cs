@@ -16,7 +16,6 @@ internal sealed partial class CacheEntries
     private static readonly (int Total, int PerPattern) MaxKeys = (1000, 32);
 
     private const int MaxKeyBytes = 1024;
-    private const int GuidLength = 36;
 
     /// <summary>The first byte of a saved ASP.NET Core session, which is the version of its format.</summary>
     private const byte SessionFormat = 2;
@@ -58,7 +57,7 @@ internal sealed partial class CacheEntries
         var isRefresh = arguments.Remaining == 1;
         var value = arguments.After(4);
         entry.IsSession |= (isRefresh || value is [SessionFormat, ..])
-            && key.Length >= GuidLength && Guid.TryParse(key[^GuidLength..], out _);
+            && key.Length >= KeyPatterns.GuidLength && Guid.TryParse(key[^KeyPatterns.GuidLength..], out _);
         if (command == "HMGET")
         {
             return entry;

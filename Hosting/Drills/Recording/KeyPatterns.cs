@@ -12,6 +12,9 @@ namespace RedisTopologies.Hosting.Drills.Recording;
 /// </remarks>
 internal sealed class KeyPatterns
 {
+    /// <summary>The length of a GUID with hyphens.</summary>
+    public const int GuidLength = 36;
+
     /// <summary>The number of bytes at the start of a key that are examined.</summary>
     private const int MaxKeyBytes = 120;
 
@@ -85,13 +88,18 @@ internal sealed class KeyPatterns
     /// <summary>Copies the words at the start of a segment, and replaces the rest with <c>*</c>. Returns the length.</summary>
     private static int Mask(ReadOnlySpan<byte> segment, Span<char> buffer)
     {
+        // A session key is the instance name followed directly by a GUID. Its pattern must not depend on the GUID's first characters.
+        var guidStart = segment.Length >= GuidLength && Guid.TryParse(segment[^GuidLength..], out _)
+            ? segment.Length - GuidLength
+            : segment.Length;
         var kept = 0;
         while (kept < segment.Length && !segment.Contains((byte)'@'))
         {
             var part = segment[kept..];
             part = part.IndexOfAny("-_."u8) is >= 0 and var end ? part[..end] : part;
             var word = part.TrimEnd("0123456789"u8);
-            if (!part.IsEmpty && (!IsWord(word) || (word.Length < part.Length && !word.ContainsAnyExcept(HexLetters))))
+            if (kept + part.Length > guidStart
+                || (!part.IsEmpty && (!IsWord(word) || (word.Length < part.Length && !word.ContainsAnyExcept(HexLetters)))))
             {
                 break;
             }
