@@ -100,6 +100,9 @@ internal interface IDataDirectory
     /// <summary>Returns the time at which a file was last written, in seconds since 1970, or null if the file doesn't exist.</summary>
     long? GetWriteTime(string path);
 
+    /// <summary>Returns the size of a file in bytes, or 0 if the file doesn't exist.</summary>
+    long GetSize(string path);
+
     /// <summary>Returns the names of the entries in a directory. The path of the volume itself is the empty string.</summary>
     IReadOnlyList<string> List(string directory);
 

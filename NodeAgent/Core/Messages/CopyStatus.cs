@@ -63,6 +63,13 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the node received its primary's heartbeats until that primary exited.</summary>
     public bool SawExit { get; init; }
 
+    /// <summary>Gets the size that a primary's AOF had when its server exited, or 0.</summary>
+    public long FinalAofSize { get; init; }
+
+    /// <summary>Gets the size that the primary's AOF would have if it had only this replica's writes, or 0 if that isn't known.</summary>
+    /// <remarks>This is an upper bound, because pings and published messages are replicated but aren't written to the AOF.</remarks>
+    public long ReceivedAofSize { get; init; }
+
     /// <summary>Gets a value indicating whether the server is connected to its primary.</summary>
     public bool IsLinked { get; init; }
 
@@ -117,6 +124,12 @@ internal sealed record Term(string Id, string Shard, string Primary, NodeAddress
 
     /// <summary>Gets the position just after the primary's latest write.</summary>
     public Position LastWrite { get; init; }
+
+    /// <summary>Gets the primary's replication offset at its latest poll.</summary>
+    public long Offset { get; init; }
+
+    /// <summary>Gets the size of the primary's AOF at <see cref="Offset"/>, or 0 if it isn't known.</summary>
+    public long AofSize { get; init; }
 
     /// <summary>
     /// Gets a value indicating whether the primary has paused writes to exit, so that <see cref="LastWrite"/> won't change.

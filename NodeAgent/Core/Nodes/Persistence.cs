@@ -124,6 +124,11 @@ internal sealed class Persistence(Node node)
         Current != StorageFormat.Aof || node.ServerSettings.Get("appendfsync")?.ToLowerInvariant() is "always" or "no"
         || await Files.FlushAsync(AofDirectory, AofName);
 
+    /// <summary>Returns the total size of the files that make up the AOF, or 0 if the server doesn't use an AOF.</summary>
+    public long MeasureAof() => Current != StorageFormat.Aof ? 0 : Files.List(AofDirectory)
+        .Where(file => file.StartsWith(AofName, StringComparison.Ordinal) && !file.EndsWith(".manifest", StringComparison.Ordinal))
+        .Sum(file => Files.GetSize($"{AofDirectory}/{file}"));
+
     public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 
     /// <summary>Moves the server's files into a directory, replacing its earlier contents. Returns false on failure.</summary>

@@ -155,7 +155,7 @@ internal sealed class Election
         }
 
         // After a crash, a replica that lags waits for the detection time, because the primary may return with the writes that it lacks.
-        var canHurry = chosen.Copy.IsCaughtUp;
+        var canHurry = chosen.Copy.IsCaughtUp && !LacksLastWrites(chosen.Copy);
         var isLost = Find(name) is not null ? canHurry || IsOverdue
             : FailsOver ? IsMajority(vote => vote.Primary == PrimaryView.Silent || (canHurry && vote.Primary == PrimaryView.Exited))
             : AcceptsLoss && _votes.TrueForAll(vote => vote.Primary != PrimaryView.Present);
@@ -193,9 +193,15 @@ internal sealed class Election
         // A slow disk delays AOF writes, so a running replica can have writes that a crashed primary's files lack.
         var hasFresherReplica = origin?.Copy!.Integrity == Integrity.Probable
             && others.Exists(one => one.Copy is { IsCaughtUp: true, SawExit: true } copy && HasReachedFloor(one)
-                && copy.Position >= origin.Copy.Position);
+                && copy.Position >= origin.Copy.Position && !LacksLastWrites(copy));
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
+
+    /// <summary>Returns whether the AOF of a primary that has exited is larger than the writes that a replica has received.</summary>
+    /// <remarks>This detects a replication stream that stalled after the primary's last heartbeat.</remarks>
+    private bool LacksLastWrites(CopyStatus replica) => replica is { ReceivedAofSize: > 0, Source: { } source }
+        && Find(source)?.Copy is { } primary && primary.Position.Epoch == replica.Position.Epoch
+        && primary.FinalAofSize > replica.ReceivedAofSize;
 
     /// <summary>Returns whether a node can be promoted. The members wouldn't wait for a new primary from outside the shard.</summary>
     private bool CanLead(NodeStatus node) => node.Copy!.State != CopyState.Unfit && (node.Copy.Priority > 0 || IsOrigin(node))

@@ -10,9 +10,6 @@ internal sealed class Followers(Shard shard)
     /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
     private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
 
-    /// <summary>The interval at which the floor of a disconnected replica is raised. Each change is a disk write on every voter.</summary>
-    private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(10);
-
     /// <summary>The time without a reply after which a node counts as absent.</summary>
     private static readonly TimeSpan AbsenceTime = TimeSpan.FromSeconds(3);
 
@@ -102,7 +99,8 @@ internal sealed class Followers(Shard shard)
             else if (term.LastWrite > follower.Received && term.LastWrite != term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
             {
-                (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);
+                // Keep raising the floor, because the replica can reach it and disconnect again between two heartbeats.
+                (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + MissedWritesGrace);
                 yield return new(name, term.LastWrite);
             }
         }

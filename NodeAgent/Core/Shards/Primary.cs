@@ -122,6 +122,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
     private void RecordWrites(ServerState server)
     {
+        Term = Term with { Offset = server.Offset, AofSize = server is { HasBacklog: true, IsRewriting: false } ? server.AofSize : 0 };
         if (server.Changes != (_changes ??= server.Changes))
         {
             _changes = server.Changes;

@@ -24,6 +24,7 @@ internal sealed class ServerState
         GoodReplicas = (int)replication.GetNumber("min_slaves_good_slaves", int.MaxValue);
         Changes = (files.GetNumber("rdb_changes_since_last_save"), files.GetNumber("rdb_last_save_time"));
         IsRewriting = files.GetNumber("aof_rewrite_in_progress") + files.GetNumber("aof_rewrite_scheduled") > 0;
+        AofSize = files.GetNumber("aof_current_size") + files.GetNumber("aof_buffer_length");
         HasDiskError = ping.ErrorCode == "MISCONF" || files.GetValueOrDefault("aof_last_write_status") == "err";
     }
 
@@ -72,6 +73,9 @@ internal sealed class ServerState
     /// Gets a value indicating whether the AOF is being rewritten. After a full synchronization, it's outdated until then.
     /// </summary>
     public bool IsRewriting { get; }
+
+    /// <summary>Gets the size of the AOF, including the writes that are still buffered, or 0 if the AOF is off.</summary>
+    public long AofSize { get; }
 
     public bool HasDiskError { get; }
 

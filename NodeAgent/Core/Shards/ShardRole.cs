@@ -73,6 +73,7 @@ internal class ShardRole : Role
     {
         var (server, wasLoading) = (Shard.Server ?? _finalState, Shard.State == CopyState.Loading);
         (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
+        Shard.Copy.MeasureAof();
 
         // A server also exits with 0 if it fails to flush its AOF, or was told not to save a snapshot.
         var hasSaved = Shard.Persistence.Current == StorageFormat.Rdb

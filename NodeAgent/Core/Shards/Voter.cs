@@ -83,7 +83,8 @@ internal sealed class Voter(Node node, BallotFile ballots)
     }
 
     private static bool IsSameExceptForWrites(Term left, Term right) =>
-        left with { LastWrite = right.LastWrite, Replicas = right.Replicas } == right && left.Replicas.SequenceEqual(right.Replicas);
+        left with { LastWrite = right.LastWrite, Offset = right.Offset, AofSize = right.AofSize, Replicas = right.Replicas } == right
+        && left.Replicas.SequenceEqual(right.Replicas);
 
     private PrimaryView GetView(Contact? contact) =>
         node.Now - (contact?.Time ?? _start) > Lease ? PrimaryView.Silent

@@ -49,6 +49,8 @@ internal sealed class DataDirectory : IDataDirectory
     public long? GetWriteTime(string path) =>
         Path.Exists(GetPath(path)) ? new DateTimeOffset(File.GetLastWriteTimeUtc(GetPath(path))).ToUnixTimeSeconds() : null;
 
+    public long GetSize(string path) => new FileInfo(GetPath(path)) is { Exists: true } file ? file.Length : 0;
+
     public IReadOnlyList<string> List(string directory) => Directory.Exists(GetPath(directory))
         ? [.. Directory.GetFileSystemEntries(GetPath(directory)).Select(entry => Path.GetFileName(entry))
             .Where(name => !name.StartsWith(HostPrefix, StringComparison.Ordinal)).Order(StringComparer.Ordinal)]

@@ -134,6 +134,8 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
 
     public long? GetWriteTime(string path) => Volume.ContainsKey(path) ? 1 : null;
 
+    public long GetSize(string path) => Read(path)?.Length ?? 0;
+
     public IReadOnlyList<string> List(string directory) => [.. Find(directory).Select(path => path[(directory.Length + 1)..])];
 
     public Task<bool> SaveAsync(string path, string text)

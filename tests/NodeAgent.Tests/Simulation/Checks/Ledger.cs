@@ -249,8 +249,10 @@ internal sealed class Ledger(World world)
     }
 
     /// <summary>Returns whether a replica had a write, knew its position, and could be asked before another node was promoted.</summary>
+    /// <remarks>A replica that was partitioned when its primary crashed can't show that it has more than that primary's files.</remarks>
     private bool IsAvailable(SimulatedNode holder, SimulatedNode promoted, Write write) =>
         holder is { Faults: 0, LastCrash: null, Host.IsStopping: false }
+        && !(write.Time <= promoted.LastCrash && promoted.LastCrash <= holder.LastNetworkFault && promoted.Disk.HasBeenSlow)
         && holder.Redis is { Replication.HasSynchronized: true, IsLoading: false } server
         && Now - Math.Max(holder.LastFault, promoted.LastNetworkFault) > Window && world.IsMember(holder)
         && !(write.Time - server.Cluster?.AssignedAt < world.Options.DetectionTime / 2) && !write.IsLate && write.IsIn(server.Data);

@@ -1,4 +1,5 @@
 using NodeAgent.Core;
+using NodeAgent.Tests.Simulation.Servers;
 
 namespace NodeAgent.Tests.Simulation.Platform;
 
@@ -10,6 +11,8 @@ internal sealed class SimulatedFiles(SimulatedNode node, SimulatedHost host) : I
     public string? Read(string path) => node.Disk.Find(path)?.Content is { } content ? content as string ?? "REDIS" : null;
 
     public long? GetWriteTime(string path) => node.Disk.Find(path)?.WriteTime;
+
+    public long GetSize(string path) => node.Disk.Find(path)?.Content is Dataset file ? RedisStorage.GetSize(file.Data) : 0;
 
     public IReadOnlyList<string> List(string directory) =>
     [

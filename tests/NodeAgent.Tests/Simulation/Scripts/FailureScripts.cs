@@ -1,3 +1,4 @@
+using NodeAgent.Core.Settings;
 using NodeAgent.Tests.Simulation.Checks;
 using NodeAgent.Tests.Simulation.Platform;
 using NodeAgent.Tests.Simulation.Runs;
@@ -101,6 +102,44 @@ public sealed class FailureScripts
         replica.Start();
         world.AssertNotWritable();
     }, seeds: 4);
+
+    [Fact]
+    public void A_replica_that_caught_up_only_briefly_is_not_promoted() => Run([SentinelPair], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        replica.Kill(restartAfter: 3000);
+        world.Wait(3000);
+        Assert.True(world.Scheduler.RunUntil(() => replica.Redis is { Replication.State: LinkState.Up }, LongWait, 1), "no link");
+        world.Faults.Partition([replica], [primary], Faults.UntilHealed);
+        world.Wait(Ledger.Window + 1000);
+        primary.Kill();
+        world.Faults.Heal();
+        world.AssertNotWritable();
+    }, seeds: 8);
+
+    [Fact]
+    public void A_primary_that_crashes_just_after_its_stream_stalls_keeps_its_last_write() => Run([Replication, Sharded], world =>
+    {
+        var primary = world.GetPrimary();
+        world.Quiesce();
+        world.GetReplicas().ForEach(replica => world.Faults.Lag(replica, LongWait, Faults.UntilHealed));
+        var (before, server) = (primary.Redis!.Data, primary.Redis);
+        world.Ledger.IsWriting = true;
+        Assert.True(world.Scheduler.RunUntil(() => server.Data != before, LongWait, 1), "no write");
+        world.Ledger.IsWriting = false;
+
+        // A cluster doesn't wait for a node that has exited. A master-replica topology does, and compares the copies when it returns.
+        if (world.Options.Topology == NodeKind.Replication && world.Scheduler.Between(0, 1) == 0)
+        {
+            primary.Kill(restartAfter: 0);
+        }
+        else
+        {
+            primary.KillServer();
+        }
+
+        world.AwaitWritable(FailoverTime);
+    }, seeds: 6);
 
     [Fact]
     public void A_replica_that_lags_waits_for_a_crashed_primary_to_restart() => Run(WithFailover, world =>

@@ -367,6 +367,7 @@ internal sealed class RedisServer : Server
                     .Append($"rdb_last_bgsave_status:{(Storage.HasSaveFailed ? "err" : "ok")}\r\n")
                     .Append($"aof_enabled:{(Storage.IsAofOn ? 1 : 0)}\r\naof_rewrite_in_progress:{(Storage.IsRewriting ? 1 : 0)}\r\n")
                     .Append($"aof_rewrite_scheduled:0\r\naof_last_bgrewrite_status:{(Storage.HasRewriteFailed ? "err" : "ok")}\r\n")
+                    .Append($"aof_current_size:{(Storage.IsAofOn ? RedisStorage.GetSize(Data) : 0)}\r\n")
                     .Append($"aof_last_write_status:{(Storage.HasWriteFailed ? "err" : "ok")}\r\n");
                 break;
             case "replication":

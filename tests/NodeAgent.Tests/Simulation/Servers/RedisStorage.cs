@@ -12,6 +12,7 @@ internal sealed class RedisStorage(RedisServer server)
     public const string SnapshotPath = "dump.rdb";
     public const string AofPath = "appendonlydir/appendonly.aof.1.base.rdb";
     private const string ManifestPath = "appendonlydir/appendonly.aof.manifest";
+    private const int HeaderSize = 88;
 
     /// <summary>The longest time for which Redis postpones writing to the AOF while a flush is in progress.</summary>
     private const int MaxWriteDelay = 2000;
@@ -49,6 +50,9 @@ internal sealed class RedisStorage(RedisServer server)
     /// <summary>Returns the copy that a node's files have. A snapshot counts only if it's from the last shutdown.</summary>
     public static Write? ReadFiles(SimulatedNode node) =>
         ((node.Disk.Find(AofPath) ?? (node.HasFinalSnapshot ? node.Disk.Find(SnapshotPath) : null))?.Content as Dataset)?.Data;
+
+    /// <summary>Returns the size of an AOF, in which each write takes as many bytes as in the replication stream.</summary>
+    public static long GetSize(Write? data) => HeaderSize + ((data?.Depth ?? 0) * RedisReplication.WriteSize);
 
     /// <summary>Returns the data to start with, or null if the server can't start. With an AOF, Redis ignores any snapshot.</summary>
     public Dataset? Load()
