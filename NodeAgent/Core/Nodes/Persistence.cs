@@ -53,6 +53,8 @@ internal sealed class Persistence(Node node)
     /// <summary>Gets the prefix of the files in <see cref="AofDirectory"/>. Before Redis 7, it's the name of the only file.</summary>
     private string AofName { get; } = node.ServerSettings.Get("appendfilename") ?? "appendonly.aof";
 
+    private string Manifest => $"{AofDirectory}/{AofName}.manifest";
+
     private IDataDirectory Files => node.Host.Files;
 
     /// <summary>Returns whether a server exited because it couldn't read its files.</summary>
@@ -124,10 +126,9 @@ internal sealed class Persistence(Node node)
         Current != StorageFormat.Aof || node.ServerSettings.Get("appendfsync")?.ToLowerInvariant() is "always" or "no"
         || await Files.FlushAsync(AofDirectory, AofName);
 
-    /// <summary>Returns the total size of the files that make up the AOF, or 0 if the server doesn't use an AOF.</summary>
-    public long MeasureAof() => Current != StorageFormat.Aof ? 0 : Files.List(AofDirectory)
-        .Where(file => file.StartsWith(AofName, StringComparison.Ordinal) && !file.EndsWith(".manifest", StringComparison.Ordinal))
-        .Sum(file => Files.GetSize($"{AofDirectory}/{file}"));
+    /// <summary>Returns the total size of the base and incremental files in the AOF's manifest, or 0 if there is no AOF.</summary>
+    public long MeasureAof() => Current != StorageFormat.Aof ? 0 : (Files.Read(Manifest) ?? "").Split('\n')
+        .Sum(line => line.Split(' ') is ["file", var name, "seq", _, "type", "b" or "i", ..] ? Files.GetSize($"{AofDirectory}/{name}") : 0);
 
     public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 
@@ -149,7 +150,7 @@ internal sealed class Persistence(Node node)
         && await Files.MoveAsync(AofDirectory, $"{directory}/{AofDirectory}")
         && await Files.MoveAsync(AofName, $"{directory}/{AofName}");
 
-    private long? GetAofTime() => Files.GetWriteTime($"{AofDirectory}/{AofName}.manifest") is null
+    private long? GetAofTime() => Files.GetWriteTime(Manifest) is null
         ? Files.GetWriteTime(AofName)
         : Files.List(AofDirectory).Max(file => Files.GetWriteTime($"{AofDirectory}/{file}"));
 }

@@ -17,7 +17,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     private bool _wasLagging;
     private TimeSpan _heardAt;
     private bool _sawExit;
-    private long _finalAofSize;
+
+    /// <summary>The size of this former primary's AOF before its server was started, or 0.</summary>
+    private long _restoredAofSize;
 
     /// <summary>The server's replication ID when it was attached to <see cref="Followed"/>, or null once it has synchronized.</summary>
     private string? _historyBeforeSync;
@@ -77,7 +79,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
                 or { Storage: StorageFormat.Rdb, Validity: CopyRecord.Stopped or CopyRecord.Converted })
         {
             (Position, Source, Integrity) = (record.Position, record.Primary, record.GetIntegrity(node.Host.BootId));
-            MeasureAof();
+            _restoredAofSize = MeasureAof();
         }
         else if (persistence.Found != StorageFormat.None)
         {
@@ -86,9 +88,6 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
         return settings;
     }
-
-    /// <summary>Notes the size of the AOF while the server isn't running, if this node was the primary.</summary>
-    public void MeasureAof() => _finalAofSize = Source == node.Name ? persistence.MeasureAof() : 0;
 
     /// <summary>Ranks loaded data of unknown origin above no data, and by the offset in its snapshot.</summary>
     /// <remarks>The roles that an AppHost saved don't show whether a node has lost its files since, and created empty ones.</remarks>
@@ -180,7 +179,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     {
         (Position, Source, Shard, Integrity, IsLive, Followed) = (position, node.Name, shard, Integrity.Whole, true, null);
         IsSaved |= !server.IsRewriting;
-        _finalAofSize = 0;
+        _restoredAofSize = 0;
     }
 
     /// <summary>Returns whether the record is from an earlier epoch than the data, or below a floor that the data has reached.</summary>
@@ -224,8 +223,10 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
         IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
         SawExit = _sawExit,
-        FinalAofSize = _finalAofSize,
-        ReceivedAofSize = IsSynchronized && Followed is { AofSize: > 0 } term ? term.AofSize + Position.Offset - term.Offset : 0,
+        FinalAofSize = node.IsServerRunning ? _restoredAofSize : MeasureAof(),
+        ReceivedAofSize = IsSynchronized && Followed is { AofSize: > 0 } term
+            ? term.AofSize + Math.Max(Position.Offset - term.Offset, 0)
+            : 0,
         IsSaved = IsSaved,
         HasDiverged = HasDiverged,
         IsExact = IsLive || Integrity == Integrity.Whole,
@@ -236,6 +237,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     private static StartException CreateWriteError() =>
         new($"failed to write {CopyRecord.FileName}. Check that the volume is writable and has free space.");
+
+    private long MeasureAof() => Source == node.Name ? persistence.MeasureAof() : 0;
 
     /// <summary>Returns whether someone has turned the AOF off while the server runs, so that its files fall behind.</summary>
     private bool IsAofOff(ServerState server) => persistence.Current == StorageFormat.Aof && !server.HasAof;

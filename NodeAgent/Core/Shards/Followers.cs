@@ -10,6 +10,9 @@ internal sealed class Followers(Shard shard)
     /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
     private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
 
+    /// <summary>The interval at which the floor of an absent replica is raised. Each change is a disk write on every voter.</summary>
+    private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(10);
+
     /// <summary>The time without a reply after which a node counts as absent.</summary>
     private static readonly TimeSpan AbsenceTime = TimeSpan.FromSeconds(3);
 
@@ -89,9 +92,17 @@ internal sealed class Followers(Shard shard)
             yield return new(Ballot.AnyNode, common);
         }
 
+        var hasUnknownLink = shard.Server?.ConnectedReplicas > _followers.Values.Count(IsLinked);
         foreach (var name in shard.Rules.Members.Where(name => name != _node.Name))
         {
             var follower = Get(name);
+
+            // A replica that may be receiving writes can reach its floor and disconnect again before its agent reports the link.
+            if ((hasUnknownLink || !IsAbsent(follower)) && follower.NextFloor > _node.Now + MissedWritesGrace)
+            {
+                follower.NextFloor = _node.Now + MissedWritesGrace;
+            }
+
             if (IsLinked(follower))
             {
                 (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
@@ -99,8 +110,7 @@ internal sealed class Followers(Shard shard)
             else if (term.LastWrite > follower.Received && term.LastWrite != term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
             {
-                // Keep raising the floor, because the replica can reach it and disconnect again between two heartbeats.
-                (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + MissedWritesGrace);
+                (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);
                 yield return new(name, term.LastWrite);
             }
         }
@@ -133,8 +143,11 @@ internal sealed class Followers(Shard shard)
 
     private async Task SendAsync(string name, Follower follower, Request request)
     {
+        // Retry quickly while a node hasn't replied yet, unless the ballot has changed and a slow disk may need time to save it.
+        var isProbe = follower.Saved is null && follower.Sent?.Includes(request.Ballot!) != false;
         var sentAt = _node.Now;
-        if (await _node.Peers.AskAsync(name, request, follower.Saved is null ? null : Shard.SaveTimeout) is not { Vote: { } vote } status)
+        follower.Sent = request.Ballot;
+        if (await _node.Peers.AskAsync(name, request, isProbe ? null : Shard.SaveTimeout) is not { Vote: { } vote } status)
         {
             return;
         }
@@ -169,6 +182,9 @@ internal sealed class Followers(Shard shard)
 
         /// <summary>Gets or sets the time at which the last heartbeat that the node accepted was sent.</summary>
         public TimeSpan? ConfirmedAt { get; set; }
+
+        /// <summary>Gets or sets the ballot of the last heartbeat.</summary>
+        public Ballot? Sent { get; set; }
 
         /// <summary>Gets or sets the ballot that the node is known to have saved.</summary>
         public Ballot? Saved { get; set; }

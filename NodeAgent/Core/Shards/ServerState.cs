@@ -21,6 +21,7 @@ internal sealed class ServerState
         Offset = replication.GetNumber("master_repl_offset");
         HasBacklog = replication.GetNumber("repl_backlog_active", 1) != 0;
         Priority = (int)replication.GetNumber("slave_priority", 1);
+        ConnectedReplicas = (int)replication.GetNumber("connected_slaves");
         GoodReplicas = (int)replication.GetNumber("min_slaves_good_slaves", int.MaxValue);
         Changes = (files.GetNumber("rdb_changes_since_last_save"), files.GetNumber("rdb_last_save_time"));
         IsRewriting = files.GetNumber("aof_rewrite_in_progress") + files.GetNumber("aof_rewrite_scheduled") > 0;
@@ -62,6 +63,8 @@ internal sealed class ServerState
     public bool HasBacklog { get; }
 
     public int Priority { get; }
+
+    public int ConnectedReplicas { get; }
 
     /// <summary>Gets the number of replicas that count for <c>min-replicas-to-write</c>, or the maximum if that setting is off.</summary>
     public int GoodReplicas { get; }

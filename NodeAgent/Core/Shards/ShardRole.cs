@@ -73,7 +73,6 @@ internal class ShardRole : Role
     {
         var (server, wasLoading) = (Shard.Server ?? _finalState, Shard.State == CopyState.Loading);
         (Shard.State, Shard.Term, Shard.Problem) = (CopyState.Unfit, null, "the server has exited");
-        Shard.Copy.MeasureAof();
 
         // A server also exits with 0 if it fails to flush its AOF, or was told not to save a snapshot.
         var hasSaved = Shard.Persistence.Current == StorageFormat.Rdb
@@ -170,6 +169,7 @@ internal class ShardRole : Role
     public override async Task<CommandResult> HandOverAsync(string? successor) =>
         _primary is not { IsOver: false } primary ? new(true, $"{_node.Name} isn't the primary")
         : await StartHandover(primary, successor) is { } name ? new(true, $"{name} is the primary now")
+        : primary.IsOver ? new(false, $"{_node.Name} has stepped down, but no replica has taken over yet. Check the nodes' logs.")
         : new(false, $"{_node.Name} is still the primary, because no replica could take over");
 
     public override async Task<CommandResult> PromoteAsync()

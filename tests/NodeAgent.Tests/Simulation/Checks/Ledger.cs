@@ -14,6 +14,9 @@ internal sealed class Ledger(World world)
     private readonly Dictionary<int, ShardHistory> _shards = [];
     private readonly Dictionary<RedisServer, (long Since, long Until)> _failures = [];
 
+    /// <summary>The writes that a crashed primary's AOF lacks, with each node that was partitioned from it and so can't show that.</summary>
+    private readonly HashSet<(Write Write, SimulatedNode Primary, SimulatedNode Other)> _unprovable = [];
+
     public bool IsWriting { get; set; } = true;
 
     /// <summary>Gets or sets a value indicating whether the user has accepted losses, by forcing a promotion.</summary>
@@ -103,6 +106,14 @@ internal sealed class Ledger(World world)
         foreach (var shard in _shards.Values.Where(shard => shard.Primary is not null && shard.Primary == node.Redis))
         {
             Expose(shard);
+            if (node.Redis!.Storage.IsAofOn)
+            {
+                _unprovable.UnionWith(
+                    from write in shard.FindMissing(RedisStorage.ReadFiles(node))
+                    from other in world.Nodes
+                    where !world.Network.AreConnected(node, other)
+                    select (write, node, other));
+            }
         }
 
         HasPrimaryFailed |= _shards.Values.Any(shard => shard.Primary?.Node == node);
@@ -249,10 +260,9 @@ internal sealed class Ledger(World world)
     }
 
     /// <summary>Returns whether a replica had a write, knew its position, and could be asked before another node was promoted.</summary>
-    /// <remarks>A replica that was partitioned when its primary crashed can't show that it has more than that primary's files.</remarks>
     private bool IsAvailable(SimulatedNode holder, SimulatedNode promoted, Write write) =>
         holder is { Faults: 0, LastCrash: null, Host.IsStopping: false }
-        && !(write.Time <= promoted.LastCrash && promoted.LastCrash <= holder.LastNetworkFault && promoted.Disk.HasBeenSlow)
+        && !_unprovable.Contains((write, promoted, holder))
         && holder.Redis is { Replication.HasSynchronized: true, IsLoading: false } server
         && Now - Math.Max(holder.LastFault, promoted.LastNetworkFault) > Window && world.IsMember(holder)
         && !(write.Time - server.Cluster?.AssignedAt < world.Options.DetectionTime / 2) && !write.IsLate && write.IsIn(server.Data);

@@ -11,8 +11,6 @@ internal sealed class Disk(TimeProvider time)
     /// <summary>Gets or sets the additional time that each flush takes.</summary>
     public int Delay { get; set; }
 
-    public bool HasBeenSlow { get; set; }
-
     public IEnumerable<DiskFile> Files => _files.Values;
 
     public DiskFile? Find(string path) => _files.GetValueOrDefault(path);

@@ -69,7 +69,7 @@ internal sealed class Faults(World world)
     public void SlowDisk(SimulatedNode node, int delay, int duration)
     {
         var disk = node.Disk;
-        (disk.Delay, disk.HasBeenSlow) = (delay, true);
+        disk.Delay = delay;
         Begin(node, $"needs {delay} ms for each flush", duration, () => disk.Delay = 0);
     }
 

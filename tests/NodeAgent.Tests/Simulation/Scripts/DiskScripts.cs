@@ -98,6 +98,20 @@ public sealed class DiskScripts
     }, seeds: 4);
 
     [Fact]
+    public void A_replica_with_a_slow_disk_rejoins_while_writes_continue() => Run([Replication, SentinelPair], world =>
+    {
+        var replica = world.GetReplicas()[0];
+        world.Faults.SlowDisk(replica, 1400, Faults.UntilHealed);
+        replica.Kill(restartAfter: 3000);
+        world.Wait(LongWait);
+
+        // The floors stop rising once the primary has heard that the replica is connected.
+        var ballots = world.GetPrimary().Disk.Find("ballots-v1")!.Content;
+        world.Wait(LongWait);
+        Assert.Equal(ballots, world.GetPrimary().Disk.Find("ballots-v1")!.Content);
+    }, seeds: 4);
+
+    [Fact]
     public void A_new_primary_that_crashes_before_its_first_rewrite_does_not_resume_from_its_old_file() =>
         Run(WithFailover.Select(options => options with { RewriteTime = LongWait }), world =>
         {
