@@ -30,13 +30,17 @@ internal static class ReplicaStop
         {
             var primary = await node.Peers.AskAsync(name, node.CreateRequest());
             await shard.PollAsync();
-            if (primary?.Copy is not ({ State: CopyState.Primary or CopyState.Candidate } or { Successor: not null })
-                || (primary.Copy.Term is { IsPaused: true } term && copy.Position >= term.LastWrite))
+
+            // A lost reply doesn't mean that the primary has stopped, so keep asking until its last heartbeat has expired.
+            var isRunning = primary is null
+                ? shard.Voter.IsPrimaryPresent(id)
+                : primary.Copy is { State: CopyState.Primary or CopyState.Candidate } or { Successor: not null };
+            if (!isRunning || (primary?.Copy?.Term is { IsPaused: true } term && copy.Position >= term.LastWrite))
             {
                 break;
             }
 
-            if (node.Now - start > (primary.IsStopping ? Node.HandoverTimeout - Node.ReplyTimeout : Linger))
+            if (node.Now - start > (primary is { IsStopping: false } ? Linger : Node.HandoverTimeout - Node.ReplyTimeout))
             {
                 shard.Ballots.LeftEarly = true;
                 await shard.Ballots.SaveAsync();

@@ -28,6 +28,10 @@ internal sealed class Voter(Node node, BallotFile ballots)
     /// <summary>Gets a value indicating whether a primary's agent has exited, and this node has saved the floors that it sent.</summary>
     public bool HasPrimaryExited => ballots.IsSaved && _contacts.Values.Any(contact => contact is { IsClosed: true, Term: not null });
 
+    /// <summary>Returns whether a shard's primary has sent a heartbeat within the lease, and isn't known to have stopped.</summary>
+    public bool IsPrimaryPresent(string shard) =>
+        _contacts.GetValueOrDefault(shard) is { Term: not null, HasEnded: false } contact && GetView(contact) == PrimaryView.Present;
+
     /// <summary>Handles a request that names a shard, and saves what it has promised before it returns.</summary>
     /// <param name="request">The request.</param>
     /// <param name="canYield">Whether this node can promise not to act as the shard's primary.</param>

@@ -14,7 +14,7 @@ internal sealed class Ledger(World world)
     private readonly Dictionary<int, ShardHistory> _shards = [];
     private readonly Dictionary<RedisServer, (long Since, long Until)> _failures = [];
 
-    /// <summary>The writes that a crashed primary's AOF lacks, with each node that was partitioned from it and so can't show that.</summary>
+    /// <summary>The writes that a crashed primary's AOF lacks, paired with each node that was partitioned from that primary.</summary>
     private readonly HashSet<(Write Write, SimulatedNode Primary, SimulatedNode Other)> _unprovable = [];
 
     public bool IsWriting { get; set; } = true;
