@@ -56,8 +56,7 @@ internal sealed partial class CacheEntries
         // The session middleware either refreshes its key, with a read that omits the data field, or writes its own format.
         var isRefresh = arguments.Remaining == 1;
         var value = arguments.After(4);
-        entry.IsSession |= (isRefresh || value is [SessionFormat, ..])
-            && key.Length >= KeyPatterns.GuidLength && Guid.TryParse(key[^KeyPatterns.GuidLength..], out _);
+        entry.IsSession |= (isRefresh || value is [SessionFormat, ..]) && KeyPatterns.EndsWithGuid(key);
         if (command == "HMGET")
         {
             return entry;

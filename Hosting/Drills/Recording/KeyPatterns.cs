@@ -13,7 +13,7 @@ namespace RedisTopologies.Hosting.Drills.Recording;
 internal sealed class KeyPatterns
 {
     /// <summary>The length of a GUID with hyphens.</summary>
-    public const int GuidLength = 36;
+    private const int GuidLength = 36;
 
     /// <summary>The number of bytes at the start of a key that are examined.</summary>
     private const int MaxKeyBytes = 120;
@@ -40,6 +40,8 @@ internal sealed class KeyPatterns
 
     /// <summary>Gets a value indicating whether a version such as <c>v2:</c> is kept in the first two segments.</summary>
     public bool KeepsVersions { get; init; }
+
+    public static bool EndsWithGuid(ReadOnlySpan<byte> text) => text.Length >= GuidLength && Guid.TryParse(text[^GuidLength..], out _);
 
     /// <summary>Returns the pattern of a key. No memory is allocated for a pattern that has been returned before.</summary>
     /// <param name="key">The key.</param>
@@ -88,10 +90,9 @@ internal sealed class KeyPatterns
     /// <summary>Copies the words at the start of a segment, and replaces the rest with <c>*</c>. Returns the length.</summary>
     private static int Mask(ReadOnlySpan<byte> segment, Span<char> buffer)
     {
-        // A session key is the instance name followed directly by a GUID. Its pattern must not depend on the GUID's first characters.
-        var guidStart = segment.Length >= GuidLength && Guid.TryParse(segment[^GuidLength..], out _)
-            ? segment.Length - GuidLength
-            : segment.Length;
+        // ASP.NET Core appends a session's GUID to the instance name without a separator. Mask any word that runs into the GUID, so that
+        // all session keys get the same pattern.
+        var guidStart = EndsWithGuid(segment) ? segment.Length - GuidLength : segment.Length;
         var kept = 0;
         while (kept < segment.Length && !segment.Contains((byte)'@'))
         {

@@ -63,11 +63,11 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the node received its primary's heartbeats until that primary exited.</summary>
     public bool SawExit { get; init; }
 
-    /// <summary>Gets the size that a primary's AOF had when its server exited, or 0.</summary>
+    /// <summary>Gets the size of a former primary's AOF when its server exited, in bytes. The value is 0 for other nodes.</summary>
     public long FinalAofSize { get; init; }
 
-    /// <summary>Gets the size that the primary's AOF would have if it had only this replica's writes, or 0 if that isn't known.</summary>
-    /// <remarks>This is an upper bound, because pings and published messages are replicated but aren't written to the AOF.</remarks>
+    /// <summary>Gets an estimate of how many bytes of the primary's AOF this replica has received, or 0 if it's unknown.</summary>
+    /// <remarks>The estimate can be too high, because pings and published messages are replicated but not logged in the AOF.</remarks>
     public long ReceivedAofSize { get; init; }
 
     /// <summary>Gets a value indicating whether the server is connected to its primary.</summary>
@@ -125,10 +125,10 @@ internal sealed record Term(string Id, string Shard, string Primary, NodeAddress
     /// <summary>Gets the position just after the primary's latest write.</summary>
     public Position LastWrite { get; init; }
 
-    /// <summary>Gets the primary's replication offset at its latest poll.</summary>
+    /// <summary>Gets the replication offset that the primary's server last reported to its agent.</summary>
     public long Offset { get; init; }
 
-    /// <summary>Gets the size of the primary's AOF at <see cref="Offset"/>, or 0 if it isn't known.</summary>
+    /// <summary>Gets the AOF size in bytes that the server reported together with <see cref="Offset"/>, or 0 if it's unknown.</summary>
     public long AofSize { get; init; }
 
     /// <summary>

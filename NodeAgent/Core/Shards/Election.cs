@@ -197,7 +197,7 @@ internal sealed class Election
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }
 
-    /// <summary>Returns whether the AOF of a primary that has exited is larger than the writes that a replica has received.</summary>
+    /// <summary>Returns whether a replica is missing writes that its primary appended to the AOF before it exited.</summary>
     /// <remarks>This detects a replication stream that stalled after the primary's last heartbeat.</remarks>
     private bool LacksLastWrites(CopyStatus replica) => replica is { ReceivedAofSize: > 0, Source: { } source }
         && Find(source)?.Copy is { } primary && primary.Position.Epoch == replica.Position.Epoch

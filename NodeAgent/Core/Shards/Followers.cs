@@ -10,7 +10,8 @@ internal sealed class Followers(Shard shard)
     /// <remarks>Nodes that fail together stop within this time of each other, and their copies then count as equally good.</remarks>
     private static readonly TimeSpan MissedWritesGrace = TimeSpan.FromSeconds(1);
 
-    /// <summary>The interval at which the floor of an absent replica is raised. Each change is a disk write on every voter.</summary>
+    /// <summary>How often the primary raises the floor of an unreachable replica, which is the position it needs for promotion.</summary>
+    /// <remarks>The interval is long because every voter writes each change to disk.</remarks>
     private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The time without a reply after which a node counts as absent.</summary>
@@ -97,7 +98,8 @@ internal sealed class Followers(Shard shard)
         {
             var follower = Get(name);
 
-            // A replica that may be receiving writes can reach its floor and disconnect again before its agent reports the link.
+            // Raise the floor sooner if the replica may have reconnected. It could catch up to its current floor and disconnect again
+            // between two heartbeats, and would then be eligible for promotion while it misses new writes.
             if ((hasUnknownLink || !IsAbsent(follower)) && follower.NextFloor > _node.Now + MissedWritesGrace)
             {
                 follower.NextFloor = _node.Now + MissedWritesGrace;
@@ -143,7 +145,8 @@ internal sealed class Followers(Shard shard)
 
     private async Task SendAsync(string name, Follower follower, Request request)
     {
-        // Retry quickly while a node hasn't replied yet, unless the ballot has changed and a slow disk may need time to save it.
+        // Use the short default timeout for a node that hasn't confirmed a ballot yet, so that the next attempt starts soon. If the ballot
+        // has changed since the last attempt, use the longer timeout, because the node must write it to disk before it replies.
         var isProbe = follower.Saved is null && follower.Sent?.Includes(request.Ballot!) != false;
         var sentAt = _node.Now;
         follower.Sent = request.Ballot;
@@ -183,7 +186,7 @@ internal sealed class Followers(Shard shard)
         /// <summary>Gets or sets the time at which the last heartbeat that the node accepted was sent.</summary>
         public TimeSpan? ConfirmedAt { get; set; }
 
-        /// <summary>Gets or sets the ballot of the last heartbeat.</summary>
+        /// <summary>Gets or sets the ballot that was last sent to the node, whether or not it replied.</summary>
         public Ballot? Sent { get; set; }
 
         /// <summary>Gets or sets the ballot that the node is known to have saved.</summary>

@@ -31,7 +31,7 @@ internal static class ReplicaStop
             var primary = await node.Peers.AskAsync(name, node.CreateRequest());
             await shard.PollAsync();
 
-            // A lost reply doesn't mean that the primary has stopped, so keep asking until its last heartbeat has expired.
+            // If the primary didn't reply, the request may have been lost. Keep waiting as long as it has sent a heartbeat recently.
             var isRunning = primary is null
                 ? shard.Voter.IsPrimaryPresent(id)
                 : primary.Copy is { State: CopyState.Primary or CopyState.Candidate } or { Successor: not null };

@@ -14,7 +14,8 @@ internal sealed class Ledger(World world)
     private readonly Dictionary<int, ShardHistory> _shards = [];
     private readonly Dictionary<RedisServer, (long Since, long Until)> _failures = [];
 
-    /// <summary>The writes that a crashed primary's AOF lacks, paired with each node that was partitioned from that primary.</summary>
+    /// <summary>Writes that a primary hadn't saved when it crashed, and the nodes that couldn't reach it at that time.</summary>
+    /// <remarks>Such a node may have the write, but can't prove that its data is newer than the primary's.</remarks>
     private readonly HashSet<(Write Write, SimulatedNode Primary, SimulatedNode Other)> _unprovable = [];
 
     public bool IsWriting { get; set; } = true;
