@@ -53,8 +53,11 @@ internal sealed record Vote(Ballot Ballot)
     /// <summary>Gets a value indicating whether the primary's connection was closed, however long ago its last heartbeat was.</summary>
     public bool IsClosed { get; init; }
 
-    /// <summary>Gets the ID, the epoch and the slots of the sender's master, as this cluster node sees them, or null.</summary>
+    /// <summary>Gets the ID and the slots of the sender's master, as this cluster node sees them, or null.</summary>
     public string? Master { get; init; }
+
+    /// <summary>Gets the configuration epoch of <see cref="Master"/>.</summary>
+    public long MasterEpoch { get; init; }
 
     /// <summary>Gets the host of the replica that a sentinel has selected in a requested failover, or null.</summary>
     public string? Selected { get; init; }

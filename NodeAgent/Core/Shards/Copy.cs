@@ -18,6 +18,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     private TimeSpan _heardAt;
     private bool _sawExit;
 
+    /// <summary>What this replica had received when it left a primary that had exited. It applies until the position changes.</summary>
+    private (Position Position, long AofSize)? _atExit;
+
     /// <summary>The size of this former primary's AOF before its server was started, or 0.</summary>
     private long _restoredAofSize;
 
@@ -51,6 +54,15 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     /// <inheritdoc cref="CopyStatus.HasDiverged"/>
     public bool HasDiverged => _record?.Kind == CopyRecord.Diverged && Position != default;
+
+    private bool IsCaughtUp => IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite;
+
+    private bool HasFinalWrites => IsSynchronized ? IsCaughtUp && _sawExit : _atExit?.Position == Position;
+
+    private long ReceivedAofSize =>
+        IsSynchronized && Followed is { AofSize: > 0 } term ? term.AofSize + Math.Max(Position.Offset - term.Offset, 0)
+        : _atExit is var (position, size) && position == Position ? size
+        : 0;
 
     /// <summary>Reads the record, and returns the settings that make the server load its files.</summary>
     public async Task<IReadOnlyList<string>> RestoreAsync()
@@ -115,17 +127,26 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     public void Attach(Term term, ServerState server) =>
         (Followed, _historyBeforeSync, _awaited, _wasLagging, _heardAt, _sawExit) = (term, server.History, null, false, node.Now, false);
 
-    public void Detach() => (Followed, _awaited) = (null, null);
+    public void Detach()
+    {
+        // The next primary can fail before this replica has copied it, and the previous one can then return.
+        _atExit = HasFinalWrites ? (Position, ReceivedAofSize) : null;
+        (Followed, _awaited) = (null, null);
+    }
 
     /// <summary>Takes over the newer details of the term that the server follows. Returns whether they include a missing write.</summary>
-    public bool Hear(Term term)
+    /// <param name="term">The term.</param>
+    /// <param name="isHeartbeat">
+    /// Whether the term has just arrived in a heartbeat. A reply to a survey can be older than the exit of the primary that sent it.
+    /// </param>
+    public bool Hear(Term term, bool isHeartbeat)
     {
         if (Followed is not { } known || known.Id != term.Id || term.LastWrite < known.LastWrite || term.Start < known.Start)
         {
             return false;
         }
 
-        (Followed, _heardAt, _sawExit) = (term, node.Now, false);
+        (Followed, _heardAt, _sawExit) = (term, node.Now, _sawExit && !isHeartbeat);
         _awaited ??= IsSynchronized && term.LastWrite > Position ? (term.LastWrite, node.Now) : null;
         _wasLagging &= IsBehind;
         return IsBehind;
@@ -221,12 +242,10 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         Integrity = Integrity,
         SourceEpoch = IsLive || Position.Epoch == 0 ? Position.Epoch : _record!.Epoch,
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
-        IsCaughtUp = IsSynchronized && !_wasLagging && Position >= Followed!.LastWrite,
-        SawExit = _sawExit,
+        IsCaughtUp = IsCaughtUp && state != CopyState.Unfit,
+        HasFinalWrites = HasFinalWrites && state != CopyState.Unfit,
         FinalAofSize = node.IsServerRunning ? _restoredAofSize : MeasureAof(),
-        ReceivedAofSize = IsSynchronized && Followed is { AofSize: > 0 } term
-            ? term.AofSize + Math.Max(Position.Offset - term.Offset, 0)
-            : 0,
+        ReceivedAofSize = ReceivedAofSize,
         IsSaved = IsSaved,
         HasDiverged = HasDiverged,
         IsExact = IsLive || Integrity == Integrity.Whole,

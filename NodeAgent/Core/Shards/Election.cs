@@ -192,7 +192,7 @@ internal sealed class Election
 
         // A slow disk delays AOF writes, so a running replica can have writes that a crashed primary's files lack.
         var hasFresherReplica = origin?.Copy!.Integrity == Integrity.Probable
-            && others.Exists(one => one.Copy is { IsCaughtUp: true, SawExit: true } copy && HasReachedFloor(one)
+            && others.Exists(one => one.Copy is { HasFinalWrites: true } copy && HasReachedFloor(one)
                 && copy.Position >= origin.Copy.Position && !LacksLastWrites(copy));
         return successor ?? (hasFresherReplica ? null : origin) ?? others.FirstOrDefault();
     }

@@ -17,6 +17,9 @@ internal sealed class Followers(Shard shard)
     /// <summary>The time without a reply after which a node counts as absent.</summary>
     private static readonly TimeSpan AbsenceTime = TimeSpan.FromSeconds(3);
 
+    /// <summary>The time after which a replica that still isn't listed as a member gets its last floor. Gossip takes seconds.</summary>
+    private static readonly TimeSpan JoinTime = TimeSpan.FromMinutes(1);
+
     private readonly Node _node = shard.Node;
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
     private TimeSpan? _commonFloorDue;
@@ -29,6 +32,11 @@ internal sealed class Followers(Shard shard)
     /// <summary>Gets the addresses of the replicas that are connected.</summary>
     public IReadOnlyList<NodeAddress> Replicas => [.. _followers.Values.Where(IsLinked).Select(one => one.Status!.Address)];
 
+    /// <summary>Gets the other nodes that may have a copy, including the replicas that aren't listed as members yet.</summary>
+    public IEnumerable<string> Holders => shard.Rules.Members
+        .Union(_followers.Where(one => one.Value.JoinedAt is not null).Select(one => one.Key))
+        .Where(name => name != _node.Name);
+
     /// <summary>Gets or sets the highest epoch with which a node has rejected a heartbeat, or 0.</summary>
     public long RivalEpoch { get; set; }
 
@@ -40,8 +48,9 @@ internal sealed class Followers(Shard shard)
     /// <summary>Returns the floor that excludes all copies from earlier epochs, once a term has accepted a write.</summary>
     public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
 
-    /// <summary>Starts to send heartbeats to a node outside the shape that is still replicating.</summary>
-    public void Add(string name) => Get(name);
+    /// <summary>Records that a node has asked for this shard's primary, and so may replicate from it even if it isn't a member.</summary>
+    /// <remarks>A resize may be removing that node, or this node may not know yet that a resize has added it.</remarks>
+    public void OnSurvey(string name) => Get(name).JoinedAt = shard.Rules.Members.Contains(name) ? null : _node.Now;
 
     /// <summary>Makes sure that a node gets the ballot again, because it may have lost it.</summary>
     public void OnDisconnected(string name)
@@ -60,7 +69,8 @@ internal sealed class Followers(Shard shard)
         var occasional = rules.UsesLease ? [] : rules.Voters.Concat(rules.Observers).ToHashSet();
         foreach (var name in regular.Concat(occasional).Where(name => name != _node.Name))
         {
-            Add(name);
+            var follower = Get(name);
+            follower.JoinedAt = rules.Members.Contains(name) ? null : follower.JoinedAt;
         }
 
         var request = _node.CreateRequest(RequestKind.Heartbeat) with { Shard = term.Shard, Ballot = ballot, Term = term };
@@ -94,7 +104,7 @@ internal sealed class Followers(Shard shard)
         }
 
         var hasUnknownLink = shard.Server?.ConnectedReplicas > _followers.Values.Count(IsLinked);
-        foreach (var name in shard.Rules.Members.Where(name => name != _node.Name))
+        foreach (var name in Holders.ToList())
         {
             var follower = Get(name);
 
@@ -113,6 +123,7 @@ internal sealed class Followers(Shard shard)
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
             {
                 (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);
+                follower.JoinedAt = _node.Now - follower.JoinedAt < JoinTime ? follower.JoinedAt : null;
                 yield return new(name, term.LastWrite);
             }
         }
@@ -196,5 +207,8 @@ internal sealed class Followers(Shard shard)
         public Position Received { get; set; }
 
         public TimeSpan? NextFloor { get; set; }
+
+        /// <summary>Gets or sets the time of the last survey from a node that isn't listed as a member, or null.</summary>
+        public TimeSpan? JoinedAt { get; set; }
     }
 }

@@ -80,7 +80,7 @@ internal sealed class Handover(Shard shard, Primary primary, TimeSpan deadline)
         }
 
         var (term, members) = (primary.Term, shard.Rules.Members);
-        var floors = members.Where(name => name != _node.Name).Select(name => KeyValuePair.Create(name, term.LastWrite))
+        var floors = primary.Followers.Holders.Select(name => KeyValuePair.Create(name, term.LastWrite))
             .Append(new(Ballot.AnyNode, Followers.GetCommonFloor(term)))
             .Concat(primary.Followers.FindDiskErrorFloors(term));
         var notice = _node.CreateRequest(RequestKind.Notice) with { Shard = term.Shard, Ballot = Ballot.Empty.Raise(floors) };

@@ -143,11 +143,9 @@ internal sealed class Shard
             (CopyState.Standby, { IsLoading: true }) => CopyState.Loading,
             _ => State,
         };
-        var copy = Copy.Describe(state);
-        return copy with
+        return Copy.Describe(state) with
         {
             ServerId = Rules.ServerId,
-            IsCaughtUp = copy.IsCaughtUp && state != CopyState.Unfit,
             IsLinked = Node.IsServerRunning && Copy.IsSynchronized && Server is { IsLinkUp: true },
             IsOpen = state == CopyState.Primary && Gate.IsOpen && Server is { HasDiskError: false },
             IsSurplus = !Node.IsMember,

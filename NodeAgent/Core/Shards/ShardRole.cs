@@ -105,7 +105,7 @@ internal class ShardRole : Role
 
         // A heartbeat counts at once. After the poll, it would hide that its sender has exited in the meantime.
         var heartbeat = request.Kind == RequestKind.Heartbeat ? Shard.Voter.HandleAsync(request, canYield: false) : null;
-        var isBehind = request is { Kind: RequestKind.Heartbeat, Term: { } term } && Shard.Copy.Hear(term);
+        var isBehind = request is { Kind: RequestKind.Heartbeat, Term: { } term } && Shard.Copy.Hear(term, isHeartbeat: true);
         var needsPosition = isBehind || request.Kind is RequestKind.Status or RequestKind.Claim;
         if (needsPosition && Shard.Server is not null && _node.IsServerRunning)
         {
@@ -124,7 +124,7 @@ internal class ShardRole : Role
 
         if (isOwnShard && _primary is { IsOver: false } && request.Kind == RequestKind.Status)
         {
-            _primary.Followers.Add(request.Sender);
+            _primary.Followers.OnSurvey(request.Sender);
         }
 
         // The claim of a forced promotion can arrive after a partition has healed, when this node has accepted more writes.

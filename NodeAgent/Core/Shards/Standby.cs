@@ -135,9 +135,15 @@ internal sealed class Standby(Shard shard)
     {
         var copy = shard.Copy;
         _node.IsReadOnly = term.IsReadOnly;
-        copy.Hear(term);
+        copy.Hear(term, isHeartbeat: false);
         if (copy.Followed?.Id != term.Id || _attachedKey != term.Key || !shard.Rules.IsAttached(term, server))
         {
+            if (copy.Shard != term.Shard && !await JoinAsync(term))
+            {
+                shard.Problem = $"waiting for {term.Primary} to respond";
+                return;
+            }
+
             if (!await AttachAsync(term))
             {
                 shard.Problem = $"failed to replicate from {term.Primary}. Check that the volume has free space.";
@@ -167,6 +173,10 @@ internal sealed class Standby(Shard shard)
             : !await shard.Gate.OpenAsync() ? "the server doesn't respond"
             : null;
     }
+
+    /// <summary>Contacts a primary before copying its data, so that the primary records any writes that this node misses.</summary>
+    private async Task<bool> JoinAsync(Term term) =>
+        (await _node.Peers.AskAsync(term.Primary, _node.CreateRequest() with { Shard = term.Shard }))?.Copy?.Term?.Id == term.Id;
 
     private async Task<bool> AttachAsync(Term term)
     {

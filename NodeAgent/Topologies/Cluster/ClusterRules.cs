@@ -4,6 +4,7 @@ using NodeAgent.Core.Shards;
 using NodeAgent.Topologies.Cluster.Observation;
 using RedisLib;
 using RedisLib.Administration;
+using RedisLib.Modes.Cluster;
 
 namespace NodeAgent.Topologies.Cluster;
 
@@ -145,11 +146,12 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         // The server stops checking a node once it has found another one at that node's address.
         var hasFailed = View.Count > 1 && entries.TrueForAll(one => one.Flags.Contains("fail") || one.Flags.Contains("fail?")
             || (one.Flags.Contains("noaddr") && vote.Primary == PrimaryView.Silent));
-        var masterId = View.FirstOrDefault(one => GetName(one) == sender && one.MasterId is not null)?.MasterId;
+        var master = Find(View.FirstOrDefault(one => GetName(one) == sender && one.MasterId is not null)?.MasterId);
         return vote with
         {
             Primary = hasFailed ? PrimaryView.Silent : vote.IsClosed ? PrimaryView.Exited : PrimaryView.Present,
-            Master = DescribeMaster(masterId),
+            Master = Describe(master),
+            MasterEpoch = master?.ConfigEpoch ?? 0,
         };
     }
 
@@ -189,8 +191,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         // A master that has lost its volume doesn't count, because a partitioned primary can still regard its old ID as reachable.
         var votes = replies.Where(reply => View.Any(one => one.Slots.Count > 0 && one.Id == reply.Copy?.ServerId))
             .Select(reply => reply.Vote).OfType<Vote>().ToList();
-        var isConfirmed = votes.Count(vote => vote.IsAccepted && vote.Master == DescribeMaster(owner)) * 2 > _voters.Count;
-        if (Myself.MasterId == owner && (isConfirmed || (isForced && votes.Count * 2 <= _voters.Count)))
+        if (Myself.MasterId == owner && (await IsConfirmedAsync(owner, votes) || (isForced && votes.Count * 2 <= _voters.Count)))
         {
             await StartFailoverAsync(owner, "TAKEOVER");
         }
@@ -199,6 +200,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     }
 
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
+
+    private static string? Describe(ClusterNode? master) => master is null ? null : $"{master.Id} {string.Join(' ', master.Slots)}";
 
     /// <summary>Returns the shard's nodes. For seconds after a failover, the view can still list them under the former master.</summary>
     private List<string> FindMembers()
@@ -249,8 +252,20 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             Term = _members.Contains(name) && copy.Term is { } term && CanFollow(term) ? term : null,
         };
 
-    private string? DescribeMaster(string? id) =>
-        View.FirstOrDefault(one => one.Id == id) is { } master ? $"{id} {master.ConfigEpoch} {string.Join(' ', master.Slots)}" : null;
+    private ClusterNode? Find(string? id) => View.FirstOrDefault(one => one.Id == id);
+
+    /// <summary>Returns whether a majority of the voters agree on this replica's master and its slots.</summary>
+    /// <remarks>
+    /// A replica that was down can have an outdated epoch for its master, and the masters then deny their votes. That doesn't matter if
+    /// the cluster's current epoch is at least as high, because a takeover exceeds that epoch.
+    /// </remarks>
+    private async Task<bool> IsConfirmedAsync(string owner, List<Vote> votes)
+    {
+        var info = await _node.QueryAsync(ClusterNodeReport.InfoCommand);
+        var epoch = info is { } reply ? InfoReply.Parse(reply.AsString()).GetNumber("cluster_current_epoch") : 0;
+        var master = Describe(Find(owner));
+        return votes.Count(vote => vote.IsAccepted && vote.Master == master && vote.MasterEpoch <= epoch) * 2 > _voters.Count;
+    }
 
     private async Task AwaitPromotionAsync(string owner, TimeSpan deadline)
     {

@@ -30,7 +30,7 @@ public sealed class ElectionTests
     [InlineData(false, "n-1")]
     public void A_replica_replaces_a_primary_that_crashed_only_if_it_was_connected_until_then(bool sawExit, string expected)
     {
-        var replica = Copy(40) with { IsExact = true, IsCaughtUp = true, SawExit = sawExit };
+        var replica = Copy(40) with { IsExact = true, IsCaughtUp = true, HasFinalWrites = sawExit };
 
         Assert.Equal(expected, Elect(Floors(), Copy(0) with { Integrity = Integrity.Probable }, replica));
     }

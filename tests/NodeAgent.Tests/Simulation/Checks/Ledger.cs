@@ -161,6 +161,8 @@ internal sealed class Ledger(World world)
     public bool IsAllDataOn(IEnumerable<SimulatedNode> nodes) =>
         _shards.Values.All(shard => FindMissing(shard, nodes).TrueForAll(write => write.IsExposed));
 
+    public bool IsEveryWriteOn(IEnumerable<SimulatedNode> nodes) => _shards.Values.All(shard => FindMissing(shard, nodes).Count == 0);
+
     /// <summary>Updates which writes are secure, which are those that a primary has had time to record floors for.</summary>
     public void Observe()
     {

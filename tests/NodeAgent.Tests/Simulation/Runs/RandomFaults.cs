@@ -96,7 +96,8 @@ internal sealed class RandomFaults(World world, bool sparesPrimaries)
             ? node.Server is RaftServer { Group.Members.Count: >= 3 } && world.Nodes.TrueForAll(one => world.IsMember(one) && one.IsReady)
             : world.Shape.Servers > 1 || world.Nodes.Count == 1;
         var hasOtherCopy = node.Redis is { Storage.IsAofOn: true, Replication: { State: LinkState.Up } or { Replicas.Count: > 0 } }
-            && !Faults.IsAnyActive && world.Nodes.TrueForAll(other => other.IsReady);
+            && !Faults.IsAnyActive && world.Nodes.TrueForAll(other => other.IsReady)
+            && world.Ledger.IsEveryWriteOn(world.Nodes.Except([node]));
         node.Kill(restartAfter);
         if (!HasDestroyedDisk && isDispensable)
         {

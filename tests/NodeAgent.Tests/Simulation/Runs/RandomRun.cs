@@ -30,6 +30,9 @@ internal sealed class RandomRun
     /// <summary>The number of effects within which an aimed fault strikes. It covers a handover or an election.</summary>
     private const int MaxAim = 250;
 
+    /// <summary>The time in which a replica receives what a crashed primary had sent.</summary>
+    private const int DeliveryTime = 5;
+
     private readonly Scheduler _scheduler;
     private readonly Profile _profile;
     private readonly World _world;
@@ -211,7 +214,11 @@ internal sealed class RandomRun
     {
         var primary = _world.GetPrimary(_scheduler.Between(0, _world.ShardCount - 1));
         _scheduler.Pick<Action>(primary.KillServer, () => primary.Kill(), () => primary.Kill(_scheduler.Between(0, 3000)))();
-        _world.AwaitWritable(_world.Options.DetectionTime / 3);
+
+        // If no replica got the last writes, the primary can resume with them. A cluster's master then rejects writes for 2 s.
+        _world.Wait(DeliveryTime);
+        var isReplicated = _world.Ledger.IsEveryWriteOn(_world.Nodes.Except([primary]));
+        _world.AwaitWritable((isReplicated ? _world.Options.DetectionTime / 3 : _world.Options.DetectionTime) - DeliveryTime);
     }
 
     private void LoseMachine()

@@ -98,6 +98,39 @@ public sealed class DiskScripts
     }, seeds: 4);
 
     [Fact]
+    public void A_primary_with_delayed_writes_does_not_overwrite_a_replica_that_was_about_to_copy_another() => Run([Sentinel], world =>
+    {
+        var (primary, replicas) = (world.GetPrimary(), world.GetReplicas());
+        world.Faults.SlowDisk(primary, 700, Faults.UntilHealed);
+        world.Wait(3000);
+        world.Ledger.IsWriting = false;
+        world.Wait(10);
+        primary.Kill();
+        SimulatedNode? FindSuccessor() =>
+            replicas.Find(node => replicas.Exists(other => other.Redis!.Replication.MasterHost == node.Address));
+        world.Await(() => FindSuccessor() is null ? "no replica follows a successor" : null, FailoverTime, interval: 1);
+        var successor = FindSuccessor()!;
+        successor.Kill();
+        successor.LoseDisk();
+        world.Wait(Ledger.Window);
+    }, seeds: 4);
+
+    [Fact]
+    public void A_replica_with_an_outdated_cluster_epoch_replaces_a_primary_that_lost_its_disk() => RunLossy([Sharded], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        replica.Kill();
+        foreach (var master in (SimulatedNode[])[world.GetPrimary(1), primary])
+        {
+            master.Server!.Process.After(0, () => master.Server.Execute(["CLUSTER", "BUMPEPOCH"]));
+            world.Wait(5000);
+        }
+
+        primary.Kill();
+        primary.LoseDisk();
+    });
+
+    [Fact]
     public void A_replica_with_a_slow_disk_rejoins_while_writes_continue() => Run([Replication, SentinelPair], world =>
     {
         var replica = world.GetReplicas()[0];

@@ -118,6 +118,22 @@ public sealed class FailureScripts
     }, seeds: 8);
 
     [Fact]
+    public void A_new_replica_that_fails_before_its_primary_lists_it_is_not_promoted() =>
+        Run([Sharded with { Shape = new(3, 0, 0) }], world =>
+        {
+            var primary = world.GetPrimary();
+            world.Resize(Sharded.Shape);
+            bool HasCopy(SimulatedNode node) => node.Disk.Find("record-v1")?.Content is string text && text.Contains($" {primary} ");
+            world.Await(() => world.GetReplicas().Exists(HasCopy) ? null : "no replica has a copy", Recovery.Limit, interval: 1);
+            var replica = world.GetReplicas()[0];
+            replica.Kill();
+            world.Wait(Ledger.Window + 1000);
+            primary.StopAndWait();
+            replica.Start();
+            world.AssertNotWritable();
+        }, seeds: 8);
+
+    [Fact]
     public void A_primary_that_crashes_just_after_its_stream_stalls_keeps_its_last_write() => Run([Replication, Sharded], world =>
     {
         var primary = world.GetPrimary();
