@@ -48,7 +48,7 @@ internal static class SettingConflicts
         ("requirepass", var password) when hasPassword || password.Length > 0 => "Remove the setting, and call WithPassword instead.",
         ("protected-mode", "yes") when !hasPassword => "Without a password, the nodes would reject all clients. Remove the setting.",
         ("aclfile", not "") when node.Kind != NodeKind.Raft =>
-            "A server with an ACL file can't have the users that its agent needs. Remove the setting, and call WithUser instead.",
+            "The deployment doesn't copy an ACL file to the nodes. Remove the setting, and call WithUser instead.",
         ("user", var user) when IsReserved(user) => UserAdvice,
         ("replicaof" or "slaveof", _) when node.Kind != NodeKind.Standalone => "The nodes choose their own primary. Remove the setting.",
         ("masterauth" or "masteruser" or "primaryauth" or "primaryuser", _) when Replicates(node) =>

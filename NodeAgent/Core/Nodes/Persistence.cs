@@ -126,9 +126,21 @@ internal sealed class Persistence(Node node)
         Current != StorageFormat.Aof || node.ServerSettings.Get("appendfsync")?.ToLowerInvariant() is "always" or "no"
         || await Files.FlushAsync(AofDirectory, AofName);
 
-    /// <summary>Returns the total size of the base and incremental files in the AOF's manifest, or 0 if there is no AOF.</summary>
-    public long MeasureAof() => Current != StorageFormat.Aof ? 0 : (Files.Read(Manifest) ?? "").Split('\n')
-        .Sum(line => line.Split(' ') is ["file", var name, "seq", _, "type", "b" or "i", ..] ? Files.GetSize($"{AofDirectory}/{name}") : 0);
+    /// <summary>Returns the total size of the base and incremental files in the AOF's manifest, or 0 if it's unknown.</summary>
+    public long MeasureAof()
+    {
+        long Measure(string line) =>
+            line.Split(' ') is ["file", var name, "seq", _, "type", "b" or "i", ..] ? Files.GetSize($"{AofDirectory}/{name}") : 0;
+        try
+        {
+            return Current == StorageFormat.Aof ? (Files.Read(Manifest) ?? "").Split('\n').Sum(Measure) : 0;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // A failing disk can be the reason why the server exited, and the agent must still reply so that a replica can take over.
+            return 0;
+        }
+    }
 
     public bool HasSnapshotSince(DateTimeOffset time) => Files.GetWriteTime(Snapshot) >= time.ToUnixTimeSeconds() - TimestampTolerance;
 

@@ -129,12 +129,12 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     public void Detach()
     {
-        // The next primary can fail before this replica has copied it, and the previous one can then return.
+        // The primary that exited can return, if its successor fails before this node has new data.
         _atExit = HasFinalWrites ? (Position, ReceivedAofSize) : null;
         (Followed, _awaited) = (null, null);
     }
 
-    /// <summary>Takes over the newer details of the term that the server follows. Returns whether they include a missing write.</summary>
+    /// <summary>Updates <see cref="Followed"/>, and returns whether the primary has reported a write that the server lacks.</summary>
     /// <param name="term">The term.</param>
     /// <param name="isHeartbeat">
     /// Whether the term has just arrived in a heartbeat. A reply to a survey can be older than the exit of the primary that sent it.
@@ -158,7 +158,11 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     /// <summary>Advances a replica's position.</summary>
     public void Observe(ServerState server)
     {
-        (Followed, _awaited) = server.IsMaster ? (null, null) : (Followed, _awaited);
+        if (server.IsMaster)
+        {
+            Detach();
+        }
+
         IsSaved &= Followed is null || !(server.IsLoading || server.IsSynchronizing);
         if (server.IsLoading)
         {
@@ -243,6 +247,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         SourceEpoch = IsLive || Position.Epoch == 0 ? Position.Epoch : _record!.Epoch,
         IsUndated = !IsLive && _record?.Kind == CopyRecord.Legacy,
         IsCaughtUp = IsCaughtUp && state != CopyState.Unfit,
+        SawExit = _sawExit,
         HasFinalWrites = HasFinalWrites && state != CopyState.Unfit,
         FinalAofSize = node.IsServerRunning ? _restoredAofSize : MeasureAof(),
         ReceivedAofSize = ReceivedAofSize,

@@ -17,8 +17,8 @@ internal sealed class Followers(Shard shard)
     /// <summary>The time without a reply after which a node counts as absent.</summary>
     private static readonly TimeSpan AbsenceTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>The time after which a replica that still isn't listed as a member gets its last floor. Gossip takes seconds.</summary>
-    private static readonly TimeSpan JoinTime = TimeSpan.FromMinutes(1);
+    /// <summary>How long the primary keeps raising the floor of a disconnected replica that isn't a member.</summary>
+    private static readonly TimeSpan NonmemberFloorTime = TimeSpan.FromMinutes(1);
 
     private readonly Node _node = shard.Node;
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
@@ -32,9 +32,9 @@ internal sealed class Followers(Shard shard)
     /// <summary>Gets the addresses of the replicas that are connected.</summary>
     public IReadOnlyList<NodeAddress> Replicas => [.. _followers.Values.Where(IsLinked).Select(one => one.Status!.Address)];
 
-    /// <summary>Gets the other nodes that may have a copy, including the replicas that aren't listed as members yet.</summary>
+    /// <summary>Gets the other nodes that may have a copy, including the replicas that a resize is adding or removing.</summary>
     public IEnumerable<string> Holders => shard.Rules.Members
-        .Union(_followers.Where(one => one.Value.JoinedAt is not null).Select(one => one.Key))
+        .Union(_followers.Where(one => one.Value.InShardAt is not null).Select(one => one.Key))
         .Where(name => name != _node.Name);
 
     /// <summary>Gets or sets the highest epoch with which a node has rejected a heartbeat, or 0.</summary>
@@ -49,8 +49,7 @@ internal sealed class Followers(Shard shard)
     public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
 
     /// <summary>Records that a node has asked for this shard's primary, and so may replicate from it even if it isn't a member.</summary>
-    /// <remarks>A resize may be removing that node, or this node may not know yet that a resize has added it.</remarks>
-    public void OnSurvey(string name) => Get(name).JoinedAt = shard.Rules.Members.Contains(name) ? null : _node.Now;
+    public void OnSurvey(string name) => Get(name).InShardAt = _node.Now;
 
     /// <summary>Makes sure that a node gets the ballot again, because it may have lost it.</summary>
     public void OnDisconnected(string name)
@@ -70,16 +69,20 @@ internal sealed class Followers(Shard shard)
         foreach (var name in regular.Concat(occasional).Where(name => name != _node.Name))
         {
             var follower = Get(name);
-            follower.JoinedAt = rules.Members.Contains(name) ? null : follower.JoinedAt;
+            follower.InShardAt = rules.Members.Contains(name) ? _node.Now : follower.InShardAt;
         }
 
         var request = _node.CreateRequest(RequestKind.Heartbeat) with { Shard = term.Shard, Ballot = ballot, Term = term };
         foreach (var (name, follower) in _followers.ToList())
         {
             var isOccasional = !regular.Contains(name) && occasional.Contains(name);
-            if (!regular.Contains(name) && !isOccasional && IsAbsent(follower))
+            if (!regular.Contains(name) && !isOccasional && IsAbsent(follower) && !(_node.Now - follower.InShardAt < AbsenceTime))
             {
-                _followers.Remove(name);
+                // A node that may have a copy gets no more heartbeats, but still needs a floor if there are more writes.
+                if (follower.InShardAt is null)
+                {
+                    _followers.Remove(name);
+                }
             }
             else if (follower.Sending.IsCompleted && !(isOccasional && follower.Saved?.Includes(ballot) == true))
             {
@@ -117,13 +120,13 @@ internal sealed class Followers(Shard shard)
 
             if (IsLinked(follower))
             {
-                (follower.Received, follower.NextFloor) = (follower.Status!.Copy!.Position, null);
+                (follower.Received, follower.NextFloor, follower.InShardAt) = (follower.Status!.Copy!.Position, null, _node.Now);
             }
             else if (term.LastWrite > follower.Received && term.LastWrite != term.Start
                 && _node.Now >= (follower.NextFloor ??= _node.Now + MissedWritesGrace))
             {
                 (follower.Received, follower.NextFloor) = (term.LastWrite, _node.Now + FloorInterval);
-                follower.JoinedAt = _node.Now - follower.JoinedAt < JoinTime ? follower.JoinedAt : null;
+                follower.InShardAt = _node.Now - follower.InShardAt < NonmemberFloorTime ? follower.InShardAt : null;
                 yield return new(name, term.LastWrite);
             }
         }
@@ -208,7 +211,7 @@ internal sealed class Followers(Shard shard)
 
         public TimeSpan? NextFloor { get; set; }
 
-        /// <summary>Gets or sets the time of the last survey from a node that isn't listed as a member, or null.</summary>
-        public TimeSpan? JoinedAt { get; set; }
+        /// <summary>Gets or sets when the node was last a member, replicated from this node, or sent it a survey, or null.</summary>
+        public TimeSpan? InShardAt { get; set; }
     }
 }

@@ -243,7 +243,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         || (copy.Shard is null && _members.Contains(name) && !IsEmptyMaster
             && (copy.Source is null || copy.Source == GetName(Owner ?? Myself!) || name == GetName(Owner ?? Myself!)));
 
-    /// <summary>Describes a node that has another shard's data. If it's that shard's primary, it's none of this shard's business.</summary>
+    /// <summary>Describes a node that has another shard's data as empty, and as unfit if it's leading that shard.</summary>
     private CopyStatus GetEmptyCopy(string name, CopyStatus copy) =>
         new(name == _node.Name || copy.State is CopyState.Standby or CopyState.Loading ? copy.State : CopyState.Unfit, null, default, null)
         {

@@ -127,11 +127,28 @@ public sealed class FailureScripts
             world.Await(() => world.GetReplicas().Exists(HasCopy) ? null : "no replica has a copy", Recovery.Limit, interval: 1);
             var replica = world.GetReplicas()[0];
             replica.Kill();
+            world.Quiesce();
+            world.Ledger.IsWriting = true;
             world.Wait(Ledger.Window + 1000);
             primary.StopAndWait();
             replica.Start();
             world.AssertNotWritable();
         }, seeds: 8);
+
+    [Fact]
+    public void A_removed_replica_that_has_missed_writes_is_not_promoted_when_it_is_added_again() => Run([Sentinel], world =>
+    {
+        var (primary, member, removed) = (world.Nodes[0], world.Nodes[1], world.Nodes[2]);
+        member.Kill();
+        world.Wait(Ledger.Window);
+        world.Resize(world.Shape with { Servers = 2 });
+        world.Wait(LongWait);
+        removed.Kill();
+        world.Wait(Ledger.Window + 1000);
+        primary.StopAndWait();
+        world.Resize(Sentinel.Shape);
+        world.AssertNotWritable();
+    });
 
     [Fact]
     public void A_primary_that_crashes_just_after_its_stream_stalls_keeps_its_last_write() => Run([Replication, Sharded], world =>
