@@ -9,7 +9,7 @@ return args switch
     [var directory, HealthProbe.Ready or HealthProbe.Alive] => HealthProbe.Run(directory, args[1]),
     [var directory] => NodeRunner.Run(directory, serverCommand: []),
     [var directory, "start", .. var serverCommand] => NodeRunner.Run(directory, serverCommand),
-    [_, "leave" or "promote" or "resized", ..] => OperatorCommand.Run(args[1..]),
+    [_, "leave" or "promote" or "resized"] or [_, "resized", _] => OperatorCommand.Run(args[1..]),
     [_, "kubernetes"] => Sidecar.Run(NodeEnvironment.Get),
     _ => Output.Fail("Usage: sh SCRIPT [start|ready|alive|leave|promote|resized [SHAPE]]"),
 };

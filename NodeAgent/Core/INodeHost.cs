@@ -131,7 +131,8 @@ internal interface IAgent
     Task<NodeStatus> HandleAsync(Request request);
 
     /// <summary>
-    /// Reports that another agent closed or reset an established connection, in either direction. A timeout doesn't count.
+    /// Reports that another agent closed or reset an established connection, in either direction. A timeout doesn't count, and
+    /// neither does a connection that was idle for <see cref="AgentSettings.ExitEvidenceTime"/>.
     /// </summary>
     void OnDisconnected(string node);
 }

@@ -31,7 +31,7 @@ internal abstract class Role
     public virtual Task<NodeStatus> HandleAsync(Request request, NodeStatus status) => Task.FromResult(status);
 
     /// <summary>Hands the primary's role to another node, while this node keeps running.</summary>
-    public virtual Task<CommandResult> LeaveAsync() => Task.FromResult(new CommandResult(true, ""));
+    public virtual Task<CommandResult> LeaveAsync() => Task.FromResult(new CommandResult(true, "this node has no role to hand over"));
 
     /// <summary>Hands the primary's role to a replica without losing writes. It succeeds at once if this node isn't the primary.</summary>
     /// <param name="successor">The replica to prefer, or null.</param>

@@ -31,6 +31,9 @@ internal sealed record AgentSettings
     /// <summary>The port on which deployed agents listen for each other.</summary>
     public const int AgentPort = 6390;
 
+    /// <summary>How long after its last message a closed connection counts as an exit. Firewalls also close idle connections.</summary>
+    public static readonly TimeSpan ExitEvidenceTime = TimeSpan.FromSeconds(15);
+
     public required NodeKind Kind { get; init; }
 
     /// <summary>Gets the name of the topology. Its servers are named NAME-1, NAME-2 and so on, and its sentinels NAME-sentinel-1.</summary>

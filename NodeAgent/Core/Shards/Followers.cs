@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
 
 namespace NodeAgent.Core.Shards;
 
@@ -19,6 +20,9 @@ internal sealed class Followers(Shard shard)
 
     /// <summary>How long the primary keeps raising the floor of a disconnected replica that isn't a member.</summary>
     private static readonly TimeSpan NonmemberFloorTime = TimeSpan.FromMinutes(1);
+
+    /// <summary>The interval of heartbeats to a cluster's voters, which notice this node's exit only on an active connection.</summary>
+    private static readonly TimeSpan KeepAliveInterval = AgentSettings.ExitEvidenceTime * 2 / 3;
 
     private readonly Node _node = shard.Node;
     private readonly SortedDictionary<string, Follower> _followers = new(StringComparer.Ordinal);
@@ -84,7 +88,7 @@ internal sealed class Followers(Shard shard)
                     _followers.Remove(name);
                 }
             }
-            else if (follower.Sending.IsCompleted && !(isOccasional && follower.Saved?.Includes(ballot) == true))
+            else if (follower.Sending.IsCompleted && (!isOccasional || NeedsOccasionalHeartbeat(name, follower, ballot)))
             {
                 follower.Sending.GetAwaiter().GetResult();
                 follower.Sending = SendAsync(name, follower, request);
@@ -149,6 +153,10 @@ internal sealed class Followers(Shard shard)
         var isConfirmed = shard.Rules.Members.All(HasConfirmed) || known.Count(HasConfirmed) * 2 > known.Count;
         return _votersAddedAt is null || isConfirmed ? voters : known;
     }
+
+    private bool NeedsOccasionalHeartbeat(string name, Follower follower, Ballot ballot) =>
+        follower.Saved?.Includes(ballot) != true
+        || (_node.Now - follower.ConfirmedAt >= KeepAliveInterval && shard.Rules.Voters.Contains(name));
 
     private Follower Get(string name) => _followers.GetValueOrDefault(name) ?? (_followers[name] = new(_node.Now));
 

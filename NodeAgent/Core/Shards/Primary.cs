@@ -22,6 +22,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
     private (long, long)? _changes;
     private string? _replicaKey;
     private Task? _stepDown;
+    private Task<bool>? _forcedRenewal;
     private bool _hasOpened;
     private int _notificationsLeft = promotion.IsNewPrimary ? NotificationCount : 0;
     private TimeSpan _nextNotification;
@@ -91,9 +92,13 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         _node.Changed.Raise();
     }
 
+    /// <summary>Claims a higher epoch, because an operator has chosen this node over any other primary.</summary>
+    public Task<bool> ForceRenewalAsync() =>
+        _forcedRenewal is { IsCompleted: false } running ? running : _forcedRenewal = RenewAsync(isForced: true);
+
     /// <summary>Claims a higher epoch without ending the term, and returns whether a quorum has accepted it.</summary>
     /// <param name="isForced">Whether an operator has chosen this node over any other primary.</param>
-    public async Task<bool> RenewAsync(bool isForced)
+    private async Task<bool> RenewAsync(bool isForced)
     {
         var (id, current) = (Term.Shard, Term.Start.Epoch);
         var replies = await shard.AskAllAsync(_node.CreateRequest() with { Shard = id });
@@ -162,6 +167,9 @@ internal sealed class Primary(Shard shard, Promotion promotion)
 
             server = retired;
         }
+
+        // Until a renewal has finished, this node's own claim looks like a rival's.
+        await (_forcedRenewal ?? Task.CompletedTask);
 
         // A migration can replace the data and its offsets, so a new epoch begins when the server becomes writable again.
         var (isReadOnly, hasMigrated) = (IsMigrating(server), Term.IsReadOnly && server.IsMaster);

@@ -176,8 +176,8 @@ internal class ShardRole : Role
     {
         if (_primary is { IsOver: false } primary)
         {
-            return await primary.RenewAsync(isForced: true)
-                ? new(true, $"promoted {_node.Name}. Any writes that it didn't have are lost.")
+            return await primary.ForceRenewalAsync()
+                ? new(true, $"{_node.Name} remains the primary. If another node was promoted too, the writes that only it has are lost.")
                 : new(false, $"{_node.Name} wasn't promoted, because its server doesn't respond");
         }
 

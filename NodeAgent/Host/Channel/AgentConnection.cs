@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using NodeAgent.Core.Settings;
 using NodeAgent.Host.Common;
 using NodeAgent.Host.Network;
 
@@ -21,12 +22,9 @@ internal sealed class AgentConnection(NetworkStream stream, string peer, byte[] 
 
     private const long GoodbyeId = 0;
 
-    /// <summary>The time after the last frame for which a close is evidence. Firewalls and proxies also close idle connections.</summary>
-    private static readonly TimeSpan EvidenceTime = TimeSpan.FromSeconds(15);
-
     /// <summary>
     /// The time for which the socket stays open after a goodbye. A closed socket would reset the connection when a partition heals, before
-    /// the goodbye arrives. This time exceeds <see cref="EvidenceTime"/>, so the peer ignores a later reset.
+    /// the goodbye arrives. This time exceeds <see cref="AgentSettings.ExitEvidenceTime"/>, so the peer ignores a later reset.
     /// </summary>
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(30);
 
@@ -71,10 +69,10 @@ internal sealed class AgentConnection(NetworkStream stream, string peer, byte[] 
     /// <summary>Receives frames until the connection ends, and disposes of it. Returns whether the peer seems to have exited.</summary>
     public async Task<bool> ReceiveAsync(Action<Frame> receive)
     {
-        var evidence = new Deadline(EvidenceTime);
+        var evidence = new Deadline(AgentSettings.ExitEvidenceTime);
         while (await ReadAsync() is { } frame)
         {
-            evidence = new(EvidenceTime);
+            evidence = new(AgentSettings.ExitEvidenceTime);
             if (frame.Id == GoodbyeId)
             {
                 IsOpen = false;

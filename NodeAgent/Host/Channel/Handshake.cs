@@ -16,6 +16,9 @@ internal static class Handshake
     /// <summary>The time allowed for connecting and authenticating.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
+    /// <summary>The message of the exception that is thrown if the address belongs to another node.</summary>
+    public const string OtherNodeMessage = "Another node has the address.";
+
     private const byte Version = 1;
     private const int NonceBytes = 16;
 
@@ -54,7 +57,7 @@ internal static class Handshake
             var isCaller = expected is not null;
             if (isCaller && peer != expected)
             {
-                throw new InvalidDataException();
+                throw new InvalidDataException(OtherNodeMessage);
             }
 
             byte[] salt = isCaller ? [.. own, .. header, .. peerName] : [.. header, .. peerName, .. own];

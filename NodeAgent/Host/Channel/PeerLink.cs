@@ -125,7 +125,9 @@ internal sealed class PeerLink(string peer, int port, Identity identity, PeerAdd
 
     private static string? Explain(Exception exception) => exception switch
     {
-        InvalidDataException => "it has a different node secret or protocol version, or another node has its address",
+        // The address of a stopped container is often reused, so this says nothing about the peer.
+        InvalidDataException { Message: Handshake.OtherNodeMessage } => null,
+        InvalidDataException => "it has a different node secret or protocol version",
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
             "its agent isn't running; if it has version 0.7 or earlier, restart all nodes together, as the upgrade guide describes",
         _ => null,

@@ -29,16 +29,16 @@ public sealed class ChannelTests
     }
 
     [Theory]
-    [InlineData("cache-2", "another secret")]
-    [InlineData("cache-3", TestPeer.Secret)]
-    public async Task A_node_with_another_secret_or_name_gets_no_request(string name, string secret)
+    [InlineData("cache-2", "another secret", "it has a different node secret or protocol version")]
+    [InlineData("cache-3", TestPeer.Secret, null)]
+    public async Task A_node_with_another_secret_or_name_gets_no_request(string name, string secret, string? advice)
     {
         await using var first = await StartFirstAsync();
         await using var other = await TestPeer.StartAsync(name, _secondPort, _firstPort, secret);
 
         Assert.Null(await first.AskAsync("cache-2"));
 
-        Assert.Contains("different node secret", await first.ExplainAsync("cache-2"));
+        Assert.Equal(advice, await first.ExplainAsync("cache-2"));
         Assert.Empty(other.Requests);
         Assert.Empty(first.Disconnects.Concat(other.Disconnects));
     }

@@ -1,4 +1,5 @@
 using NodeAgent.Core.Messages;
+using NodeAgent.Core.Settings;
 using NodeAgent.Tests.Simulation.Runtime;
 
 namespace NodeAgent.Tests.Simulation.Platform;
@@ -59,6 +60,14 @@ internal sealed class AgentLink(SimulatedNode node, SimulatedHost host, string p
         }
     }
 
+    private void ReportExit(Socket closed, SimulatedHost observer, string name)
+    {
+        if (Scheduler.Now - closed.LastReceived < AgentSettings.ExitEvidenceTime.TotalMilliseconds)
+        {
+            observer.OnDisconnected(name);
+        }
+    }
+
     private void Complete(TaskCompletionSource<NodeStatus?> reply, NodeStatus? status)
     {
         if (_pending.Remove(reply))
@@ -86,11 +95,11 @@ internal sealed class AgentLink(SimulatedNode node, SimulatedHost host, string p
         }
 
         var socket = Socket.Connect(node, host.Process, target, other.Process);
-        socket.Peer.Closed = () => other.OnDisconnected(node.Name);
+        socket.Peer.Closed = () => ReportExit(socket.Peer, other, node.Name);
         socket.Closed = () =>
         {
             Abandon();
-            host.OnDisconnected(peer);
+            ReportExit(socket, host, peer);
         };
         other.GetLink(node.Name).OnIncoming(host);
         return socket;

@@ -13,6 +13,7 @@ internal sealed class Socket
     private Socket(SimulatedNode node, Process process)
     {
         (Node, Process, Peer, _address) = (node, process, this, node.Address);
+        LastReceived = node.World.Scheduler.Now;
         node.Sockets.Add(this);
     }
 
@@ -26,6 +27,9 @@ internal sealed class Socket
 
     /// <summary>Gets or sets the action that runs when the other end closes or resets the connection.</summary>
     public Action? Closed { get; set; }
+
+    /// <summary>Gets the time at which the last message arrived, or at which the connection was opened.</summary>
+    public long LastReceived { get; private set; }
 
     private Network Network => Node.World.Network;
 
@@ -113,6 +117,7 @@ internal sealed class Socket
     {
         if (Peer.IsOpen)
         {
+            Peer.LastReceived = message is null ? Peer.LastReceived : Network.Scheduler.Now;
             Peer.Process.Run(message ?? Peer.Reset);
         }
         else if (IsOpen && Network.Reach(Node, Peer._address) is not null)

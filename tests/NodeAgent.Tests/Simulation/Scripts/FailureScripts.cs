@@ -18,6 +18,14 @@ public sealed class FailureScripts
     });
 
     [Fact]
+    public void Writes_resume_within_a_second_if_nothing_had_changed_for_a_long_time() => RunLossy(WithFailover, world =>
+    {
+        world.Wait(2 * LongWait);
+        world.GetPrimary().Kill();
+        world.AwaitWritable(1000);
+    });
+
+    [Fact]
     public void Writes_resume_within_a_second_after_only_the_server_crashes() => RunLossy(AllRedis, world =>
     {
         world.GetPrimary().KillServer();

@@ -82,6 +82,15 @@ public sealed class HandoverScripts
     });
 
     [Fact]
+    public void The_promote_command_keeps_a_healthy_primary_in_its_role() => Run(AllRedis, world =>
+    {
+        var (primary, termStart) = (world.GetPrimary(), world.Ledger[0].TermStart);
+        Assert.True(primary.RunAndWait("promote").IsSuccess);
+        Assert.False(world.Scheduler.RunUntil(() => world.FindWritable() != primary, FailoverTime, interval: 1), "writes were paused");
+        Assert.Equal(termStart, world.Ledger[0].TermStart);
+    }, seeds: 4);
+
+    [Fact]
     public void A_primary_that_is_being_removed_hands_over_first() => Run([Replication, Sentinel, Sharded, Raft], world =>
     {
         world.Nodes.Take(world.ShardCount == 1 ? 2 : 3).ToList().ForEach(node => node.Stop(restartAfter: 3000));

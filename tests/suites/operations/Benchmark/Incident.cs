@@ -19,6 +19,9 @@ internal sealed record Incident(string Name, string[] Topologies, Func<Scene, Ta
     /// <summary>The time between two failures, in which the topology detects the first one.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(8);
 
+    /// <summary>The time after which the connections that were used only to form the topology count as idle.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan FullDiskTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan NetworkFailureTime = TimeSpan.FromSeconds(30);
     private static readonly string[] Automatic = ["sentinel", "cluster"];
@@ -31,6 +34,7 @@ internal sealed record Incident(string Name, string[] Topologies, Func<Scene, Ta
         new("server-killed", Any, NodeFailures.CrashServerAsync),
         new("container-killed-and-restarted", Any, KillAndRestartAsync),
         new("container-killed", Automatic, scene => Of(scene).KillAsync(scene.Primary)),
+        new("container-killed-later", Automatic, KillAfterQuietTimeAsync),
         new("primary-machine-gone", Automatic, scene => RemoveMachineAsync(scene, scene.Primary)),
         new("replica-machine-gone-then-crash", Any, scene => WithoutReplicaAsync(scene, KillAndRestartAsync)),
         new("replica-machine-gone-then-restart", Automatic, scene => WithoutReplicaAsync(scene, RestartPrimaryAsync)),
@@ -59,6 +63,12 @@ internal sealed record Incident(string Name, string[] Topologies, Func<Scene, Ta
         var exit = scene.Deployment.WaitForExitAsync(scene.Primary);
         scene.Deployment.Signal(scene.Primary, Signals.Kill);
         return exit;
+    }
+
+    private static async Task KillAfterQuietTimeAsync(Scene scene)
+    {
+        await Wait.ForAsync(QuietTime);
+        await Of(scene).KillAsync(scene.Primary);
     }
 
     private static Task RestartPrimaryAsync(Scene scene) => RestartAsync(scene, scene.Primary);
