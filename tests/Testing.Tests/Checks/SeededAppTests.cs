@@ -110,13 +110,14 @@ public sealed class SeededAppTests(SeededAppTests.Topologies topologies) : IClas
     public Task An_app_that_races_with_itself_fails_the_control() => RunAsync(async (topology, isCounter, random) =>
     {
         // Each request reads, modifies and writes the value. Some reply first, and write only after the next request has read.
+        // The first and third always do, because a write that finishes after the drain timeout can hide one lost increment.
         await using var app = new CheckedApp(topology, isCounter);
         string? unsaved = null;
         app.Write = async id =>
         {
             var (earlier, value) = (unsaved, app.Add(await app.LoadAsync(), id));
             await (earlier is null ? Task.CompletedTask : app.OverwriteAsync(earlier));
-            unsaved = id == 1 || (earlier is null && random.Next(3) == 0) ? value : null;
+            unsaved = id is 1 or 3 || (earlier is null && random.Next(3) == 0) ? value : null;
             await (unsaved is null ? app.OverwriteAsync(value) : Task.CompletedTask);
         };
 
