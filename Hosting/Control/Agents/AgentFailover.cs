@@ -74,7 +74,10 @@ internal sealed class AgentFailover(
     /// <summary>Lets a second primary discard its own writes, and waits until it has synchronized.</summary>
     public async Task DemoteAsync(string node, CancellationToken cancellationToken)
     {
-        if ((await observer.PollAsync(cancellationToken).ConfigureAwait(false)).Masters is not [var primary] || GetName(primary) == node)
+        // A replaced primary can ask for this command before its successor has finished its promotion.
+        IReadOnlyList<RedisEndpoint> primaries = [];
+        await WaitAsync(now => (primaries = now.Masters) is [_], FollowTimeout / 2, cancellationToken).ConfigureAwait(false);
+        if (primaries is not [var primary] || GetName(primary) == node)
         {
             throw new RedisAdministrationException($"{node} can't be demoted, because it is the current primary, or there is none.");
         }
