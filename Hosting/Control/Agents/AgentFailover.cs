@@ -74,7 +74,8 @@ internal sealed class AgentFailover(
     /// <summary>Lets a second primary discard its own writes, and waits until it has synchronized.</summary>
     public async Task DemoteAsync(string node, CancellationToken cancellationToken)
     {
-        // A replaced primary can ask for this command before its successor has finished its promotion.
+        // Wait for the new primary. The old one tells the user to run 'demote' as soon as it learns of the promotion, which can be
+        // before the promotion is complete.
         IReadOnlyList<RedisEndpoint> primaries = [];
         await WaitAsync(now => (primaries = now.Masters) is [_], FollowTimeout / 2, cancellationToken).ConfigureAwait(false);
         if (primaries is not [var primary] || GetName(primary) == node)

@@ -63,7 +63,7 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     /// <summary>Gets a value indicating whether the node received its primary's heartbeats until that primary exited.</summary>
     public bool SawExit { get; init; }
 
-    /// <summary>Gets a value indicating whether the replica was caught up when it saw the source of its data exit.</summary>
+    /// <summary>Gets a value indicating whether the replica had received every reported write when its primary exited.</summary>
     public bool HasFinalWrites { get; init; }
 
     /// <summary>Gets the size of a former primary's AOF when its server exited, in bytes. The value is 0 for other nodes.</summary>

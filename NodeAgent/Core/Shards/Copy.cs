@@ -18,7 +18,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
     private TimeSpan _heardAt;
     private bool _sawExit;
 
-    /// <summary>What this replica had received when it left a primary that had exited. It applies until the position changes.</summary>
+    /// <summary>The position and received AOF size at the time when the primary exited. Valid until the position changes.</summary>
     private (Position Position, long AofSize)? _atExit;
 
     /// <summary>The size of this former primary's AOF before its server was started, or 0.</summary>
@@ -129,7 +129,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
 
     public void Detach()
     {
-        // The primary that exited can return, if its successor fails before this node has new data.
+        // Remember that this replica has the crashed primary's last writes. If the failover fails and that primary restarts, the
+        // election must prefer this replica, because the primary's AOF may lack those writes.
         _atExit = HasFinalWrites ? (Position, ReceivedAofSize) : null;
         (Followed, _awaited) = (null, null);
     }

@@ -52,7 +52,7 @@ internal sealed class Followers(Shard shard)
     /// <summary>Returns the floor that excludes all copies from earlier epochs, once a term has accepted a write.</summary>
     public static Position GetCommonFloor(Term term) => new(term.LastWrite.Epoch, 0);
 
-    /// <summary>Records that a node has asked for this shard's primary, and so may replicate from it even if it isn't a member.</summary>
+    /// <summary>Starts to track a node that has surveyed this shard, because it may replicate before it's listed as a member.</summary>
     public void OnSurvey(string name) => Get(name).InShardAt = _node.Now;
 
     /// <summary>Makes sure that a node gets the ballot again, because it may have lost it.</summary>
@@ -82,7 +82,7 @@ internal sealed class Followers(Shard shard)
             var isOccasional = !regular.Contains(name) && occasional.Contains(name);
             if (!regular.Contains(name) && !isOccasional && IsAbsent(follower) && !(_node.Now - follower.InShardAt < AbsenceTime))
             {
-                // A node that may have a copy gets no more heartbeats, but still needs a floor if there are more writes.
+                // Stop sending heartbeats. Keep the entry if the node may have a copy, so that later writes still raise its floor.
                 if (follower.InShardAt is null)
                 {
                     _followers.Remove(name);

@@ -168,7 +168,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             server = retired;
         }
 
-        // Until a renewal has finished, this node's own claim looks like a rival's.
+        // Wait for a 'promote' command to finish. It raises the ballot's epoch before the term's, and the check below would mistake
+        // that difference for a claim by another node.
         await (_forcedRenewal ?? Task.CompletedTask);
 
         // A migration can replace the data and its offsets, so a new epoch begins when the server becomes writable again.

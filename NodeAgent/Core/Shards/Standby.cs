@@ -174,7 +174,7 @@ internal sealed class Standby(Shard shard)
             : null;
     }
 
-    /// <summary>Contacts a primary before copying its data, so that the primary records any writes that this node misses.</summary>
+    /// <summary>Registers this node with a primary, so that the primary raises this node's floor if replication stops.</summary>
     private async Task<bool> JoinAsync(Term term) =>
         (await _node.Peers.AskAsync(term.Primary, _node.CreateRequest() with { Shard = term.Shard }))?.Copy?.Term?.Id == term.Id;
 

@@ -16,7 +16,7 @@ internal static class Handshake
     /// <summary>The time allowed for connecting and authenticating.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>The message of the exception that is thrown if the address belongs to another node.</summary>
+    /// <summary>The error message for a connection that reaches a different node than the expected one.</summary>
     public const string OtherNodeMessage = "Another node has the address.";
 
     private const byte Version = 1;

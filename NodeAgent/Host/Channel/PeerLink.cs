@@ -125,7 +125,7 @@ internal sealed class PeerLink(string peer, int port, Identity identity, PeerAdd
 
     private static string? Explain(Exception exception) => exception switch
     {
-        // The address of a stopped container is often reused, so this says nothing about the peer.
+        // Another container can reuse a stopped peer's address. That isn't a configuration error, so there's no advice.
         InvalidDataException { Message: Handshake.OtherNodeMessage } => null,
         InvalidDataException => "it has a different node secret or protocol version",
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>

@@ -243,7 +243,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
         || (copy.Shard is null && _members.Contains(name) && !IsEmptyMaster
             && (copy.Source is null || copy.Source == GetName(Owner ?? Myself!) || name == GetName(Owner ?? Myself!)));
 
-    /// <summary>Describes a node that has another shard's data as empty, and as unfit if it's leading that shard.</summary>
+    /// <summary>Returns an empty status for a node whose data belongs to another shard.</summary>
+    /// <remarks>If the node is that shard's primary or candidate, it's reported as unfit, so that this shard can't elect it.</remarks>
     private CopyStatus GetEmptyCopy(string name, CopyStatus copy) =>
         new(name == _node.Name || copy.State is CopyState.Standby or CopyState.Loading ? copy.State : CopyState.Unfit, null, default, null)
         {

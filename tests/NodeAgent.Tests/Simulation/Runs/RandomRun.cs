@@ -30,7 +30,7 @@ internal sealed class RandomRun
     /// <summary>The number of effects within which an aimed fault strikes. It covers a handover or an election.</summary>
     private const int MaxAim = 250;
 
-    /// <summary>The time in which a replica receives what a crashed primary had sent.</summary>
+    /// <summary>The time, in milliseconds, for a crashed primary's in-flight writes to reach its replicas.</summary>
     private const int DeliveryTime = 5;
 
     private readonly Scheduler _scheduler;
