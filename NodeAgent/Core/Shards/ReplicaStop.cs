@@ -9,6 +9,9 @@ internal static class ReplicaStop
     /// <summary>How long a stopping node waits to learn whether its primary is stopping too.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a stopping node waits for a primary that is stopping too.</summary>
+    public static readonly TimeSpan MaxLinger = Node.HandoverTimeout - Node.ReplyTimeout;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Keeps replicating while the primary is stopping too, and records whether this copy has all of its writes.</summary>
@@ -40,7 +43,7 @@ internal static class ReplicaStop
                 break;
             }
 
-            if (node.Now - start > (primary is { IsStopping: false } ? Linger : Node.HandoverTimeout - Node.ReplyTimeout))
+            if (node.Now - start > (primary is { IsStopping: false } ? Linger : MaxLinger))
             {
                 shard.Ballots.LeftEarly = true;
                 await shard.Ballots.SaveAsync();

@@ -42,11 +42,10 @@ internal sealed class SentinelRole : Role
 
     public override async Task RunAsync()
     {
-        // A stopping sentinel keeps voting briefly, so that a primary that stops at the same time can record its last write.
-        TimeSpan? end = null;
-        while (_node.IsServerRunning && !_node.IsRemoved && !(_node.Now > end) && !(_node.IsStopping && _voter.HasPrimaryExited))
+        TimeSpan? stoppingSince = null;
+        while (_node.IsServerRunning && !_node.IsRemoved
+            && (!_node.IsStopping || await ShouldKeepVotingAsync(_node.Now - (stoppingSince ??= _node.Now))))
         {
-            end ??= _node.IsStopping ? _node.Now + ReplicaStop.Linger : null;
             var changed = _node.Changed.Next;
             var term = _voter.LiveTerms.FirstOrDefault();
             var problem = await _monitor.ReconcileAsync(term, _voter.Lease);
@@ -57,7 +56,7 @@ internal sealed class SentinelRole : Role
                 _node.Changed.Raise();
             }
 
-            var isBusy = end is not null || !_node.HasLoaded || (term is not null && problem is not null);
+            var isBusy = _node.IsStopping || !_node.HasLoaded || (term is not null && problem is not null);
             await _node.Changed.WaitAsync(
                 changed, term?.AwaitsSentinel == true ? 2 * Shard.UrgentInterval : _voter.HeartbeatInterval / (isBusy ? 5 : 1));
         }
@@ -95,6 +94,16 @@ internal sealed class SentinelRole : Role
         ?? (_monitor.KnownSentinels == _node.Sentinels.Count - 1 ? null : "waiting for the sentinels to forget the removed ones");
 
     public override Task<string?> WithdrawAsync() => FindUnreadyAsync();
+
+    /// <summary>Returns whether a stopping sentinel keeps running, so that a primary that stops too can record its last write.</summary>
+    private async Task<bool> ShouldKeepVotingAsync(TimeSpan elapsed) =>
+        !_voter.HasPrimaryExited
+        && (elapsed <= ReplicaStop.Linger || (elapsed < ReplicaStop.MaxLinger && await IsPrimaryStoppingAsync()));
+
+    /// <summary>Returns whether the primary is stopping. A primary that sends heartbeats but doesn't reply counts as stopping.</summary>
+    private async Task<bool> IsPrimaryStoppingAsync() =>
+        _voter.LiveTerms.FirstOrDefault() is { } term
+        && await _node.Peers.AskAsync(term.Primary, _node.CreateRequest()) is not { IsStopping: false };
 
     private async Task<string?> FindUnreadyAsync()
     {

@@ -56,6 +56,17 @@ public sealed class RestartScripts
     });
 
     [Fact]
+    public void A_replica_that_was_partitioned_while_all_nodes_stopped_waits_for_the_primary() => Run([SentinelPair], world =>
+    {
+        var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Faults.Isolate(replica, LongWait);
+        world.StopTogether(world.Nodes);
+        world.Wait(LongWait);
+        world.GetSentinels().Append(replica).ToList().ForEach(node => node.Start());
+        world.AssertNotWritable();
+    });
+
+    [Fact]
     public void A_former_primary_waits_for_its_successor_if_the_voters_missed_the_last_writes() => Run([SentinelPair], world =>
     {
         var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);
