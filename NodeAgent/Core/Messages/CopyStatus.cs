@@ -92,6 +92,7 @@ internal sealed record CopyStatus(CopyState State, string? Shard, Position Posit
     public bool IsSurplus { get; init; }
 
     /// <summary>Gets the server's <c>replica-priority</c>. A lower number is preferred, but a replica with 0 is never promoted.</summary>
+    /// <remarks>The value is also 0 if the server isn't able to take over.</remarks>
     public int Priority { get; init; }
 
     /// <summary>Gets the replica that this former primary is handing its role to, or null.</summary>

@@ -149,7 +149,7 @@ internal sealed class Shard
             IsLinked = Node.IsServerRunning && Copy.IsSynchronized && Server is { IsLinkUp: true },
             IsOpen = state == CopyState.Primary && Gate.IsOpen && Server is { HasDiskError: false },
             IsSurplus = !Node.IsMember,
-            Priority = Server?.Priority ?? 1,
+            Priority = Rules.CanTakeOver ? Server?.Priority ?? 1 : 0,
             Successor = Successor,
             Term = state == CopyState.Primary ? Term : null,
             Wait = state == CopyState.Standby ? Wait : null,

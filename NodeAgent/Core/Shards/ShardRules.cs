@@ -46,6 +46,9 @@ internal abstract class ShardRules(Node node)
     /// <summary>Gets a value indicating whether the topology regards the server as a replica, even if it reports being a master.</summary>
     public virtual bool IsReplica => false;
 
+    /// <summary>Gets a value indicating whether the server can replace its primary. If it can't, the election chooses another.</summary>
+    public virtual bool CanTakeOver => true;
+
     /// <summary>Gets the commands that turn a former primary into a replica without a master.</summary>
     public virtual RedisCommand[] DemotionCommands => [ReplicaOf(Nowhere)];
 

@@ -65,6 +65,10 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Gets the cluster's view. A replica that starts without its master's address reports being a master.</summary>
     public override bool IsReplica => Myself?.MasterId is not null;
 
+    /// <summary>Gets a value indicating whether this node is a master, or knows the slots of its master.</summary>
+    /// <remarks>A delayed message from before a failover can erase those slots from the view, and only the master restores them.</remarks>
+    public override bool CanTakeOver => !IsReplica || Owner is { Slots.Count: > 0 };
+
     /// <summary>Gets no commands, because a master becomes a replica only when it learns that its slots have a new owner.</summary>
     public override RedisCommand[] DemotionCommands => [];
 
@@ -168,8 +172,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Requires a majority for a master too, because its view may lack the replica that has replaced it.</summary>
     public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
         HasOutdatedFiles?.Invoke(Myself!) == true ? "removing the keys of its former shard from its files"
-        : Myself!.MasterId is not null && Owner is not { Slots.Count: > 0 }
-            ? "waiting for the primary of this node, which has no hash slots"
+        : !CanTakeOver ? "waiting for the primary of this node, which has no hash slots"
         : !isForced && _voters.Count(name => replies.Any(reply => reply.Name == name)) * 2 <= _voters.Count
             ? "waiting for a majority of the primaries to respond"
         : null;

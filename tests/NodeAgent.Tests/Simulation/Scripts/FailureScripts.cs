@@ -316,6 +316,18 @@ public sealed class FailureScripts
     }, seeds: 4);
 
     [Fact]
+    public void A_replica_that_does_not_know_the_slots_of_its_failed_primary_lets_another_take_over() =>
+        Run([Sharded with { Shape = new(9, 0, 2) }], world =>
+        {
+            var (primary, replicas) = (world.GetPrimary(), world.GetReplicas());
+            world.Quiesce();
+            primary.Kill();
+            replicas[0].Redis!.Cluster!.EraseSlotsOfMaster();
+            world.AwaitWritable(FailoverTime);
+            Assert.Equal(replicas[1], world.GetPrimary());
+        });
+
+    [Fact]
     public void Nodes_announce_an_address_that_changed_while_they_were_running() =>
         Run([Sentinel with { Addressing = Addressing.Fresh }], world =>
         {

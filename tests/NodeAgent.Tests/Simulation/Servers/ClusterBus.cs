@@ -54,6 +54,9 @@ internal sealed partial class ClusterBus(RedisServer server)
 
     public bool Follows(string id) => Self.Entry.Master == id;
 
+    /// <summary>Erases the master's slots from the view, as a delayed message from before the master's promotion does.</summary>
+    public void EraseSlotsOfMaster() => Update(Master!, Master!.Entry with { Shards = 0 });
+
     /// <summary>Reads or creates <c>nodes.conf</c>, and returns false if the disk is full.</summary>
     public bool Load()
     {
