@@ -87,6 +87,7 @@ internal sealed class Agent : IAgent
             PreviousPasswordHash = _passwords.PreviousHash,
             Machine = _node.Host.Placement.Machine,
             Zone = _node.Host.Placement.Zone,
+            Resize = request.Shape is null ? null : _resizer.Check(request.Shape),
             Result = result,
         };
         return result is null && _server.Role is { } role ? await role.HandleAsync(request, status) : status;

@@ -140,7 +140,10 @@ internal sealed class NodeHost : INodeHost
 
     public TopologyShape? ReadShape() => _settings.Local is null ? _orchestrator.ReadShape() : null;
 
-    public Task<TimeSpan> ConfirmStopAsync() => _orchestrator.ConfirmStopAsync();
+    /// <inheritdoc/>
+    /// <remarks>A local node stops at once, because the AppHost waits for a removal before it stops the node.</remarks>
+    public Task<TimeSpan> ConfirmStopAsync() =>
+        _settings.Local is null ? _orchestrator.ConfirmStopAsync() : Task.FromResult(TimeSpan.Zero);
 
     public void ReportPrimary(string? node) => _orchestrator.ReportPrimary(node);
 

@@ -49,5 +49,26 @@ internal sealed record NodeStatus(string Name, NodeAddress Address)
     /// <summary>Gets the reply of a Raft node's server to <c>RAFT.INFO</c>.</summary>
     public string? RaftInfo { get; init; }
 
+    /// <summary>Gets the name of each node that a local cluster node knows, keyed by node ID.</summary>
+    public IReadOnlyDictionary<string, string>? NodeIds { get; init; }
+
+    /// <summary>Gets the progress toward the shape in the request, or null if the request had none.</summary>
+    public CommandResult? Resize { get; init; }
+
+    /// <summary>Gets the progress of the last request to move slots that this node has worked on, or null.</summary>
+    public SlotMoveStatus? SlotMove { get; init; }
+
     public CommandResult? Result { get; init; }
+}
+
+/// <summary>Describes the progress of a request to move a local cluster's slots.</summary>
+/// <param name="Id">The ID of the request.</param>
+/// <param name="Warnings">The failovers, evictions, and other events that the user has to know about.</param>
+internal sealed record SlotMoveStatus(string Id, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Gets the current step, or null if no slot is moving.</summary>
+    public string? Step { get; init; }
+
+    /// <summary>Gets an error that would recur until the data or the configuration changes, or null.</summary>
+    public string? Blocker { get; init; }
 }

@@ -32,6 +32,9 @@ internal enum RequestKind
 
     /// <summary>Asks a cluster's second node to read, save or delete its copy of a file that describes a slot move.</summary>
     MoveFile,
+
+    /// <summary>Asks a local cluster node for <see cref="NodeStatus.NodeIds"/>.</summary>
+    NodeIds,
 }
 
 /// <summary>Holds the hashes of the password that a node had, and of the one that it has been updated to.</summary>
@@ -40,7 +43,11 @@ internal sealed record PasswordChange(string From, string To);
 /// <summary>Describes a local node's data from version 0.7 or earlier, in which the AppHost tracked the roles.</summary>
 /// <param name="Primary">The primary that the node had copied, or null if the node may have writes of its own.</param>
 /// <param name="IsCurrent">Whether the node had that primary's latest writes.</param>
-internal sealed record EarlierCopy(string? Primary, bool IsCurrent);
+internal sealed record EarlierCopy(string? Primary, bool IsCurrent)
+{
+    /// <summary>Gets the configuration epoch of a cluster's primary, which is higher than that of the primary before it.</summary>
+    public long ClusterEpoch { get; init; }
+}
 
 /// <summary>Represents a message from another agent, or from an operator's command.</summary>
 /// <param name="Kind">The kind of request.</param>

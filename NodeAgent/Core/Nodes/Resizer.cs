@@ -3,7 +3,7 @@ using NodeAgent.Core.Settings;
 
 namespace NodeAgent.Core.Nodes;
 
-/// <summary>Runs the role's resize steps on the first node of a group and on nodes outside the shape, and tracks their progress.</summary>
+/// <summary>Runs the role's resize steps on the nodes that coordinate or are outside the shape, and tracks their progress.</summary>
 internal sealed class Resizer(Node node, Membership membership, ServerRunner server)
 {
     private const string Complete = "complete";
@@ -32,7 +32,7 @@ internal sealed class Resizer(Node node, Membership membership, ServerRunner ser
         var steps = 0;
         while (!node.HasEnded)
         {
-            if (!node.IsActive || server.Role is not { } role || (node.IsMember && !IsFirst))
+            if (!node.IsActive || server.Role is not { } role || (node.IsMember && !IsFirst && !role.AlsoResizes))
             {
                 await node.Changed.Next;
                 continue;

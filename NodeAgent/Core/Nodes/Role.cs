@@ -15,6 +15,9 @@ internal abstract class Role
     /// <summary>Gets the commands that make the running server announce the node's current address.</summary>
     public virtual RedisCommand[] AnnouncementCommands => [];
 
+    /// <summary>Gets a value indicating whether this node runs <see cref="ResizeAsync"/> even if it isn't the first one.</summary>
+    public virtual bool AlsoResizes => false;
+
     /// <summary>Prepares the volume, and returns the lines to add to the server's configuration.</summary>
     /// <exception cref="StartException">The server can't start.</exception>
     public virtual Task<IReadOnlyList<string>> PrepareAsync() => Task.FromResult<IReadOnlyList<string>>([]);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 
 namespace NodeAgent.Core.Settings;
@@ -54,7 +53,7 @@ internal sealed record AgentSettings
     /// <summary>Gets a value indicating whether <see cref="Port"/> requires TLS.</summary>
     public bool UsesTls { get; init; }
 
-    /// <summary>Gets the TLS port of a cluster node whose clients don't use TLS, or 0. Only other nodes connect to it.</summary>
+    /// <summary>Gets the TLS port of a cluster node whose <see cref="Port"/> doesn't use TLS, or 0.</summary>
     public int PeerTlsPort { get; init; }
 
     public bool IsRaftNode { get; init; }
@@ -91,6 +90,10 @@ internal sealed record AgentSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LocalSettings? Local { get; init; }
 
+    /// <summary>Returns the <see cref="PeerTlsPort"/> of the node that has a client port.</summary>
+    public int GetPeerTlsPort(int port) =>
+        PeerTlsPort != 0 && Local?.FindNode(port) is { } name ? Local.Peers[name].SecondServer : PeerTlsPort;
+
     /// <summary>Returns what an operator runs to promote a node, for messages.</summary>
     public string GetPromoteCommand() => Local is null ? $"{Launcher} promote" : "fail-over-to-this";
 }
@@ -100,31 +103,3 @@ internal sealed record AgentSettings
 /// <param name="Rules">The ACL rules, without a password.</param>
 /// <param name="PasswordVariable">The environment variable that holds the password.</param>
 internal sealed record AgentUser(string Name, string Rules, string PasswordVariable);
-
-/// <summary>Holds the size of a topology.</summary>
-/// <param name="Servers">The number of data nodes, including the <see cref="Skipped"/> ones.</param>
-/// <param name="Sentinels">The number of sentinels.</param>
-/// <param name="ReplicasPerShard">The number of replicas of each primary in a cluster; otherwise, 0.</param>
-internal sealed record TopologyShape(int Servers, int Sentinels, int ReplicasPerShard)
-{
-    /// <summary>Gets the comma-separated numbers of the data nodes that aren't members, or null. A local resize can leave gaps.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Skipped { get; init; }
-
-    /// <summary>Parses the contents of a shape file. Returns null if they're invalid.</summary>
-    public static TopologyShape? Parse(string? text) =>
-        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) is { Length: 3 or 4 } words
-        && words.SelectMany(word => word.Split(',')).All(word => ParseCount(word) >= 0)
-        && Array.ConvertAll(words[..3], ParseCount) is [>= 0 and var servers, >= 0 and var sentinels, >= 0 and var replicas]
-            ? new(servers, sentinels, replicas) { Skipped = words.ElementAtOrDefault(3) }
-            : null;
-
-    /// <summary>Returns whether the data node that has a number is a member.</summary>
-    public bool Includes(int number) => number <= Servers && Skipped?.Split(',').Contains($"{number}") != true;
-
-    /// <summary>Returns the contents of a shape file.</summary>
-    public override string ToString() => $"{Servers} {Sentinels} {ReplicasPerShard} {Skipped}".TrimEnd();
-
-    private static int ParseCount(string word) =>
-        ushort.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : -1;
-}

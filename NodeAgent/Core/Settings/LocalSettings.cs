@@ -20,7 +20,13 @@ internal sealed record LocalSettings
 
     /// <summary>Gets the values that a deployed node reads from its environment. They include the secrets.</summary>
     public required IReadOnlyDictionary<string, string> Variables { get; init; }
+
+    /// <summary>Returns the name of the node whose server announces a client port, or null if there is none.</summary>
+    public string? FindNode(int port) => Peers.FirstOrDefault(peer => port == peer.Value.Server || port == peer.Value.SecondServer).Key;
 }
 
 /// <summary>Holds the ports of a local node's server and agent.</summary>
-internal sealed record LocalPorts(int Server, int Agent);
+/// <param name="Server">The server's client port.</param>
+/// <param name="Agent">The agent's port.</param>
+/// <param name="SecondServer">The server's other client port if it has both a TLS and a non-TLS port; otherwise, 0.</param>
+internal sealed record LocalPorts(int Server, int Agent, int SecondServer = 0);

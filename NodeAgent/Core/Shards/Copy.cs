@@ -65,7 +65,8 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         : 0;
 
     /// <summary>Reads the record, and returns the settings that make the server load its files.</summary>
-    public async Task<IReadOnlyList<string>> RestoreAsync()
+    /// <param name="earlier">The origin of the data in case it has no record, or null.</param>
+    public async Task<IReadOnlyList<string>> RestoreAsync(EarlierCopy? earlier)
     {
         var files = node.Host.Files;
         _record = CopyRecord.Read(files, persistence.Configured);
@@ -79,7 +80,7 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
         var settings = await persistence.PrepareAsync(_record?.Storage);
         var isRecorded = persistence.Found == StorageFormat.None
             ? _record is not { Epoch: > 0, Storage: StorageFormat.Aof } || await ForgetAsync()
-            : _record is not null || node.EarlierCopy is not { } earlier || await SaveAsync(CopyRecord.Create(earlier, persistence.Found));
+            : _record is not null || earlier is null || await SaveAsync(CopyRecord.Create(earlier, persistence.Found));
         if (!isRecorded)
         {
             throw CreateWriteError();
@@ -164,7 +165,9 @@ internal sealed class Copy(Node node, Persistence persistence, BallotFile ballot
             Detach();
         }
 
-        IsSaved &= Followed is null || !(server.IsLoading || server.IsSynchronizing);
+        // A full synchronization can also start and finish between two polls.
+        IsSaved &= Followed is null
+            || !(server.IsLoading || server.IsSynchronizing || (IsSynchronized && server.History != _lastLoaded?.History));
         if (server.IsLoading)
         {
             return;

@@ -46,7 +46,7 @@ internal sealed record CopyRecord(long Epoch, string? Primary, long Offset, stri
     /// <summary>Creates the record of a local node from the roles that the AppHost saved. A current copy outranks a stale one.</summary>
     public static CopyRecord Create(EarlierCopy copy, StorageFormat storage) => copy.Primary is null
         ? new(0, null, 0, Diverged, storage, Unknown)
-        : new(copy.IsCurrent ? 2 : 1, copy.Primary, 0, Legacy, storage, Stopped);
+        : new(copy.IsCurrent ? 2 + copy.ClusterEpoch : 1, copy.Primary, 0, Legacy, storage, Stopped);
 
     /// <summary>Reads a volume's record, or derives it from the files of version 0.6 or earlier. Returns null if there is none.</summary>
     /// <exception cref="StartException">The record is damaged.</exception>

@@ -39,7 +39,7 @@ internal class ShardRole : Role
 
     public override async Task<IReadOnlyList<string>> PrepareAsync() =>
     [
-        .. await Shard.Copy.RestoreAsync(),
+        .. await Shard.Copy.RestoreAsync(Shard.Rules.FindEarlierCopy()),
         .. WriteGate.ClosedSettings,
         .. Shard.Rules.StartSettings,
         $"masteruser {Credentials.ReplicaUser}",

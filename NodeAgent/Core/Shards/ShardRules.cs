@@ -69,6 +69,9 @@ internal abstract class ShardRules(Node node)
     /// <summary>Returns whether some nodes are enough to record a promotion. Any two such sets have a node in common.</summary>
     public bool IsQuorum(Func<string, bool> isIncluded) => Members.All(isIncluded) || Voters.Count(isIncluded) * 2 > Voters.Count;
 
+    /// <summary>Returns the origin of a local node's data from version 0.7 or earlier, or null if it isn't known.</summary>
+    public virtual EarlierCopy? FindEarlierCopy() => node.EarlierCopy;
+
     /// <summary>Reads any further state of the server, and returns false if that fails.</summary>
     public virtual Task<bool> RefreshAsync() => Task.FromResult(true);
 

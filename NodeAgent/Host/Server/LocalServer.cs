@@ -91,7 +91,9 @@ internal sealed class LocalServer
         if (settings.Local is not null)
         {
             // The AppHost has written the files.
-            return new(new(File.ReadAllText(generated.Get("tls-ca-cert-file")!), Identity: ""), "localhost", log);
+            return settings.UsesTls
+                ? new(new(File.ReadAllText(generated.Get("tls-ca-cert-file")!), Identity: ""), "localhost", log)
+                : null;
         }
 
         var hasKeyPassword = new ServerSettings(settings).Get("tls-key-file-pass") is not null;

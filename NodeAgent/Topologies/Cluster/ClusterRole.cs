@@ -19,6 +19,12 @@ internal sealed class ClusterRole : ShardRole
     /// <summary>The time for the first node to reply to a request to pause. Every handover takes this long if that node is down.</summary>
     private static readonly TimeSpan PauseTimeout = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The time for which a removed node keeps redirecting clients. RedisLib refreshes its slot map every second.</summary>
+    private static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>The number of quick attempts to learn the names of a local cluster's nodes. It covers the start of all nodes.</summary>
+    private const int MaxQuickAttempts = 100;
+
     private readonly Node _node;
     private readonly ClusterRules _rules;
     private readonly ClusterReadiness _readiness;
@@ -52,6 +58,7 @@ internal sealed class ClusterRole : ShardRole
             _coordinator.RunAsync(),
             FollowViewAsync(CheckOwnStateAsync, () => Problem is null ? Node.IdleInterval : BusyInterval),
             FollowViewAsync(RepairAsync, () => Node.IdleInterval),
+            LearnNamesAsync(),
         ];
 
         // An exception in any loop has to end the agent at once.
@@ -77,6 +84,8 @@ internal sealed class ClusterRole : ShardRole
         { Kind: RequestKind.HandOver, Command: [var successor] } => status with { Result = await HandOverAsync(successor) },
         { Kind: RequestKind.PauseResharding } => status with { Result = new(_coordinator.PauseMoves(), "") },
         { Kind: RequestKind.MoveFile } => status with { Result = await MoveFiles.HandleAsync(_node, request.Command) },
+        { Kind: RequestKind.NodeIds } => status with { NodeIds = NodeIds.GetNames(_rules.View) },
+        { Shape: not null } => await base.HandleAsync(request, status with { SlotMove = _coordinator.SlotMove }),
         _ => await base.HandleAsync(request, status),
     };
 
@@ -84,9 +93,16 @@ internal sealed class ClusterRole : ShardRole
 
     public override Task<string?> ResizeAsync() => _coordinator.GetProgressAsync();
 
-    public override async Task<string?> WithdrawAsync() => await Removal.IsForgottenAsync(_node)
-        ? null
-        : $"waiting for {_node.Settings.Topology}-1 to remove this node from the cluster; its log shows the progress";
+    public override async Task<string?> WithdrawAsync()
+    {
+        if (await Removal.IsForgottenAsync(_node) && await _node.WaitWhileActiveAsync(_node.DelayAsync(RedirectTime))
+            && await Removal.IsForgottenAsync(_node))
+        {
+            return null;
+        }
+
+        return $"waiting for {_node.Servers.ElementAtOrDefault(0)} to remove this node from the cluster; its log shows the progress";
+    }
 
     /// <summary>Waits until no slot is moving. A replica doesn't know which slots its master is moving.</summary>
     protected override async Task PrepareHandoverAsync()
@@ -125,7 +141,21 @@ internal sealed class ClusterRole : ShardRole
         Machine = _node.Host.Placement.Machine,
         Zone = _node.Host.Placement.Zone,
         Copy = Shard.Describe(),
-    });
+    }, _rules.Ids);
+
+    private async Task LearnNamesAsync()
+    {
+        for (var attempts = 0; _node.IsActive && _node.Settings.Local is not null;)
+        {
+            attempts = _rules.Myself is not null && _rules.Ids.IsComplete(_rules.View) ? 0 : attempts + 1;
+            if (attempts > 0 && _rules.Myself is not null)
+            {
+                await _node.WaitWhileActiveAsync(_rules.Ids.LearnAsync(_rules.View));
+            }
+
+            await _node.Changed.WaitAsync(attempts is > 0 and <= MaxQuickAttempts ? BusyInterval : Node.IdleInterval);
+        }
+    }
 
     /// <summary>Runs a check at an interval, whenever the view has been refreshed since the last one.</summary>
     private async Task FollowViewAsync(Func<IReadOnlyList<ClusterNode>, ClusterNode, Task> check, Func<TimeSpan> getInterval)

@@ -41,6 +41,11 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>The ID of the master that the last survey was about.</summary>
     private string? _surveyedOwner;
 
+    /// <summary>The result of <see cref="FindUndatedSuccessor"/> for the last survey.</summary>
+    private string? _undatedSuccessor;
+
+    public NodeIds Ids { get; } = new(node);
+
     /// <summary>Gets the nodes that this node's server knows, as of the last refresh.</summary>
     public IReadOnlyList<ClusterNode> View { get; private set; } = [];
 
@@ -79,6 +84,12 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Gets the master of this node's shard, which may be this node.</summary>
     private ClusterNode? Owner { get; set; }
 
+    /// <summary>Ranks the data of a local master that has no record above that of its replicas and its predecessors.</summary>
+    public override EarlierCopy? FindEarlierCopy() =>
+        _node.Settings.Local is not null && ClusterServer.ReadSavedMaster(_node) is (HasSlots: true, var epoch)
+            ? new(_node.Name, IsCurrent: true) { ClusterEpoch = epoch }
+            : null;
+
     public override async Task<bool> RefreshAsync()
     {
         if (await _node.QueryAsync(ClusterNodesReply.Command) is not { } reply)
@@ -86,7 +97,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
             return false;
         }
 
-        View = _node.Host.ParseView(reply.AsString(), _node.Endpoint);
+        View = Ids.Apply(_node.Host.ParseView(reply.AsString(), _node.Endpoint));
         Myself = View.First(one => one.Flags.Contains("myself"));
         var previous = Owner;
         Owner = Myself.MasterId is null ? Myself : View.FirstOrDefault(one => one.Id == Myself.MasterId);
@@ -125,6 +136,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     public override List<NodeStatus> Filter(string shard, List<NodeStatus> replies)
     {
+        _undatedSuccessor = FindUndatedSuccessor(replies);
+
         // A node that has lost its volume has a new ID, and nothing of what the view says about its name.
         replies = replies.ConvertAll(reply => reply.Copy?.ServerId is { } id
             && View.Any(one => GetName(one) == reply.Name && one.Id != id && (one.Id == Owner?.Id || one.MasterId == Owner?.Id))
@@ -172,6 +185,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Requires a majority for a master too, because its view may lack the replica that has replaced it.</summary>
     public override string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) =>
         HasOutdatedFiles?.Invoke(Myself!) == true ? "removing the keys of its former shard from its files"
+        : !isForced && _undatedSuccessor is not null ? $"waiting for {_undatedSuccessor}, which may have replaced this node"
         : !CanTakeOver ? "waiting for the primary of this node, which has no hash slots"
         : !isForced && _voters.Count(name => replies.Any(reply => reply.Name == name)) * 2 <= _voters.Count
             ? "waiting for a majority of the primaries to respond"
@@ -205,6 +219,14 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     private bool IsEmptyMaster => Myself is { MasterId: null, Slots.Count: 0 };
 
     private static string? Describe(ClusterNode? master) => master is null ? null : $"{master.Id} {string.Join(' ', master.Slots)}";
+
+    /// <summary>Returns a replica in the view of this local master that was itself a later master under version 0.7, or null.</summary>
+    /// <remarks>No ballot records that promotion, and the servers exchange their views only after they have loaded their data.</remarks>
+    private string? FindUndatedSuccessor(List<NodeStatus> replies) =>
+        _node.Settings.Local is not null && replies.Find(reply => reply.Name == _node.Name)?.Copy is { IsUndated: true } own && !IsReplica
+            ? replies.Find(reply => _members.Contains(reply.Name) && reply.Copy is { IsUndated: true } copy && copy.Position > own.Position)
+                ?.Name
+            : null;
 
     /// <summary>Returns the shard's nodes. For seconds after a failover, the view can still list them under the former master.</summary>
     private List<string> FindMembers()

@@ -44,16 +44,19 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
             return $"waiting for {node.Name} to respond";
         }
 
-        var shards = Math.Max(node.Settings.Shape is null ? MinShards : 1, shape.Servers / (shape.ReplicasPerShard + 1));
+        var shards = shape.SlotMove?.Shards
+            ?? Math.Max(node.Settings.Shape is null ? MinShards : 1, shape.CountMembers() / (shape.ReplicasPerShard + 1));
         var layout = LayoutReader.Read(survey);
-        var step = LayoutPlan.Next(layout, shards, CanReshard);
+        var owners = layout.Count(one => one.Slots > 0);
+        var keepsSlots = node.Settings.Local is not null && shape.SlotMove is null;
+        var step = LayoutPlan.Next(layout, keepsSlots && owners > 0 ? owners : shards, CanReshard);
         _spreading = step is LayoutStep.Promote { IsSpreading: true } ? _spreading : null;
         if (step is LayoutStep.Assign assign && FindObstacle(survey, shape) is null && !await _formation.PlanAsync(assign.Masters))
         {
             return $"failed to save the assignment of the hash slots. Check that the volume of {node.Name} has free space.";
         }
 
-        var isFormed = layout.Exists(one => one.Slots > 0);
+        var isFormed = owners > 0;
         if (isFormed && !survey.IsCovered && node.Host.Files.Read(ClusterReadiness.WholeFile) is null)
         {
             await _formation.ReplanAsync(survey, shards);
@@ -85,7 +88,8 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
             LayoutStep.Promote promote => await PromoteAsync(promote),
             LayoutStep.Forget forget => await Removal.ForgetAsync(node, survey, [.. forget.Nodes.Select(one => one.Id)])
                 ?? $"removing {string.Join(", ", forget.Nodes.Select(one => one.Name ?? one.Id))}",
-            _ when step is LayoutStep.Reshard || (CanReshard && Moves.IsUnfinished) =>
+            _ when CanReshard && keepsSlots && Moves.IsUnfinished => await Moves.FinishAsync() ?? "stopped moving slots",
+            _ when step is LayoutStep.Reshard || (CanReshard && Moves.IsPending(shape)) =>
                 await Moves.MoveAsync(survey, shape, shards, announce) ?? $"the cluster has {shards} shards",
             _ => CanReshard && Moves.AwaitedNode is { } name ? $"waiting for {name} to respond" : null,
         };
@@ -97,7 +101,7 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
         bool IsOwn(string? name) =>
             name?.StartsWith(prefix, StringComparison.Ordinal) == true && name[prefix.Length..].All(char.IsAsciiDigit);
         return !CanReshard ? null
-            : shape.Servers < MinShards ? $"a cluster needs at least {MinShards} nodes. Restore the previous size."
+            : shape.CountMembers() < MinShards ? $"a cluster needs at least {MinShards} nodes. Restore the previous size."
             : survey.Servers.Any(server => !IsOwn(server.Name))
                 || survey.Absent.Any(entries => entries.All(entry => entry.IsHealthy) && !IsOwn(ClusterSurvey.GetName(entries)))
                 ? "the cluster has a node that isn't part of this deployment, or hasn't announced its name yet"
@@ -127,7 +131,7 @@ internal sealed class Coordinator(Node node, Func<string, string, Task<CommandRe
     private async Task<string> PromoteAsync(LayoutStep.Promote step)
     {
         var text = $"promoting {step.Replica.Name}, because "
-            + (step.IsSpreading ? "too many masters share a machine or zone" : "its master is being removed");
+            + (step.IsSpreading ? "too many primaries share a machine or zone" : "its primary is being removed");
         _spreading = _spreading?.Id == step.Replica.Id ? _spreading : (step.Replica.Id, node.Now);
         if (step.IsSpreading && node.Now - _spreading!.Value.Since < SpreadDelay)
         {

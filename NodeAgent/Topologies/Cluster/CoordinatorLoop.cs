@@ -26,6 +26,9 @@ internal sealed class CoordinatorLoop(
     private (TopologyShape Shape, string? Text)? _progress;
     private IReadOnlyList<ClusterNode>? _settledView;
 
+    /// <inheritdoc cref="NodeStatus.SlotMove"/>
+    public SlotMoveStatus? SlotMove => _coordinator?.Moves.Status;
+
     /// <summary>Returns whether the output of <c>CLUSTER NODES</c> marks the named node as failed.</summary>
     /// <remarks>
     /// Gossip messages don't include host names, so a node that failed before this node joined is listed without one. If no entry has
@@ -89,5 +92,5 @@ internal sealed class CoordinatorLoop(
 
     private bool IsSettled(IReadOnlyList<ClusterNode> view) => _settledView?.Count == view.Count && view.All(entry => _settledView.Any(
         old => old.Id == entry.Id && old.Endpoint == entry.Endpoint && old.MasterId == entry.MasterId && old.IsHealthy == entry.IsHealthy
-            && old.Slots.SequenceEqual(entry.Slots)));
+            && old.HostName == entry.HostName && old.Slots.SequenceEqual(entry.Slots)));
 }

@@ -57,9 +57,15 @@ internal sealed class RaftGroup(Node node)
     /// <summary>Returns the name of a member's node, or null if its host doesn't belong to this topology.</summary>
     public string? GetName(RaftPeer? member)
     {
-        if (member?.Client?.Host is not { } host)
+        if (member?.Client is not { Host: var host, Port: var port })
         {
             return null;
+        }
+
+        // Local nodes share one host.
+        if (node.Settings.Local is { } local)
+        {
+            return local.FindNode(port);
         }
 
         if (_namesByHost.TryGetValue(host, out var known))

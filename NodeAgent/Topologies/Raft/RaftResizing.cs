@@ -5,7 +5,7 @@ using RedisLib.Modes.Raft;
 
 namespace NodeAgent.Topologies.Raft;
 
-/// <summary>Shrinks a Raft group. The first node has members removed one at a time, and they keep voting until then.</summary>
+/// <summary>Shrinks a Raft group. Members are removed one at a time, and keep voting until then.</summary>
 internal sealed class RaftResizing(Node node, RaftGroup group)
 {
     private TopologyShape? _reached;
@@ -28,14 +28,21 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
             return "the group has no leader. If a majority of its members was removed before it could shrink, restore the previous size.";
         }
 
-        if (servers.FirstOrDefault(name => name != leader.Name && !IsConnectedVoter(leader.Info, name)) is { } missing)
-        {
-            return $"waiting for {missing} to be a connected voter; no member is removed until then";
-        }
-
         if (shape != node.Shape)
         {
             return "the size has changed again";
+        }
+
+        // Remove unreachable members first and without waiting, because each of them makes a quorum harder to reach.
+        if (FindSurplus(leader.Info, servers).FirstOrDefault(member => !member.IsConnected) is { } unreachable
+            && HasQuorumWithout(leader.Info, unreachable))
+        {
+            return await RemoveAsync(leader, unreachable);
+        }
+
+        if (servers.FirstOrDefault(name => name != leader.Name && !IsConnectedVoter(leader.Info, name)) is { } missing)
+        {
+            return $"waiting for {missing} to be a connected voter; no reachable member is removed until then";
         }
 
         if (!servers.Contains(leader.Name))
@@ -44,11 +51,9 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
             return $"transferring leadership from {leader.Name}";
         }
 
-        // Remove unreachable members first, because each of them makes a quorum harder to reach.
-        if (FindSurplus(leader.Info, servers).MinBy(member => member.IsConnected) is { } surplus)
+        if (FindSurplus(leader.Info, servers).FirstOrDefault() is { } surplus)
         {
-            var result = await group.ChangeAsync(leader.Name, RequestKind.RemoveMember, surplus.Id);
-            return $"removing {group.GetName(surplus)}: {result.Message}";
+            return await RemoveAsync(leader, surplus);
         }
 
         _reached = shape;
@@ -61,6 +66,16 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
             && group.FindMember(leader.Info, node.Name) is null && await IsCommittedAsync(leader)
             ? null
             : $"waiting for {node.Servers[0]} to remove this node from the group; its log shows the progress";
+
+    /// <summary>Returns whether the leader and the voters that it reaches are a majority of the group without a member.</summary>
+    private static bool HasQuorumWithout(RaftInfoReply leader, RaftPeer member)
+    {
+        var voters = leader.Peers.Where(peer => peer.IsVoting && peer.Id != member.Id).ToList();
+        return (voters.Count(peer => peer.IsConnected) + 1) * 2 > voters.Count + 1;
+    }
+
+    private async Task<string> RemoveAsync(RaftView leader, RaftPeer member) =>
+        $"removing {group.GetName(member)}: {(await group.ChangeAsync(leader.Name, RequestKind.RemoveMember, member.Id)).Message}";
 
     /// <summary>Returns whether the leader's log is committed. A removal that it shows may still need this node's vote.</summary>
     private async Task<bool> IsCommittedAsync(RaftView leader)

@@ -31,6 +31,9 @@ internal sealed class RaftRole : Role
 
     public override string? Problem => _problem;
 
+    /// <summary>Gets a value indicating whether this node leads a local group, whose first node may stay down during a resize.</summary>
+    public override bool AlsoResizes => _node.Settings.Local is not null && _info is { IsLeader: true };
+
     public override async Task RunAsync()
     {
         var step = Task.CompletedTask;
@@ -70,6 +73,12 @@ internal sealed class RaftRole : Role
         await _group.ReadInfoAsync() is { } text && RaftInfoReply.Parse(text) is not { IsLeader: true, Peers.Count: > 0 }
             ? new(true, "")
             : await _group.RunAsync(RedisCommand.Create("RAFT.TRANSFER_LEADER"), RaftGroup.ChangeTimeout);
+
+    public override async Task<CommandResult> HandOverAsync(string? successor) =>
+        successor is not null && await _group.ReadInfoAsync() is { } text && RaftInfoReply.Parse(text) is { IsLeader: true } info
+            && _group.FindMember(info, successor) is { } member
+            ? await _group.ChangeAsync(_node.Name, RequestKind.TransferLeadership, member.Id)
+            : await LeaveAsync();
 
     public override Task<string?> ResizeAsync() => _resizing.ResizeAsync(_info);
 

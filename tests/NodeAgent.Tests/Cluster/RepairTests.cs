@@ -24,7 +24,7 @@ public sealed class RepairTests
         _cluster.Volume[Manifest] = "";
         var rules = new ClusterRules(_cluster.Node);
         var shard = new Shard(_cluster.Node, rules, () => throw new NotSupportedException());
-        await shard.Copy.RestoreAsync();
+        await shard.Copy.RestoreAsync(earlier: null);
         await rules.RefreshAsync();
 
         _cluster.Agree(Line("a", 1, "slave", "", "winner"), Line("b", 2, "master"), Line("winner", 3, "master", slots));
@@ -121,7 +121,7 @@ public sealed class RepairTests
     public async Task A_detached_replica_rewrites_its_files_after_any_earlier_rewrite_has_ended()
     {
         var (files, shard) = CreateFiles("n-2");
-        await shard.Copy.RestoreAsync();
+        await shard.Copy.RestoreAsync(earlier: null);
         _cluster.Views[1] = [Line("a", 1, "myself,master")];
         _cluster.Replies["n-1 INFO persistence"] = RespValue.BulkString("aof_enabled:1\naof_rewrite_in_progress:1");
 

@@ -78,7 +78,7 @@ internal sealed class ScriptedCluster : INodeHost, IDataDirectory
         return this;
     }
 
-    public Task<ClusterSurvey> SurveyAsync() => ClusterSurvey.ReadAsync(Node, GetStatus(1));
+    public Task<ClusterSurvey> SurveyAsync() => ClusterSurvey.ReadAsync(Node, GetStatus(1), new(Node));
 
     public async Task<NodeStatus?> AskAsync(string node, Request request, TimeSpan timeout)
     {

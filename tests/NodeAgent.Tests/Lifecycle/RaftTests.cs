@@ -25,13 +25,22 @@ public sealed class RaftTests
     });
 
     [Fact]
-    public void No_member_is_removed_while_a_remaining_one_is_down() => Run(5, world =>
+    public void No_running_member_is_removed_while_a_remaining_one_is_down() => Run(5, world =>
     {
         world.StopTogether([world.Nodes[1]]);
         world.Resize(new(3, 0, 0));
         world.Wait(ObservationTime);
         Assert.Equal(5, Assert.IsType<RaftServer>(world.Nodes[0].Server).Group!.Members.Count);
         Assert.True(world.Nodes[4].IsRunning);
+    });
+
+    [Fact]
+    public void A_member_that_is_down_is_removed_while_a_remaining_one_is_down() => Run(5, world =>
+    {
+        world.StopTogether([world.Nodes[1], world.Nodes[4]]);
+        world.Resize(new(4, 0, 0));
+        world.Wait(ObservationTime);
+        Assert.Equal(4, Assert.IsType<RaftServer>(world.Nodes[0].Server).Group!.Members.Count);
     });
 
     [Fact]

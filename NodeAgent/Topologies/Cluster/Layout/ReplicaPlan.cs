@@ -11,7 +11,7 @@ internal sealed class ReplicaPlan(Placement placement)
     public LayoutStep? AttachFreeNodes()
     {
         var free = placement.Nodes.Where(IsFree).ToList();
-        var running = placement.Shards.FindAll(shard => shard.State != NodeState.Down);
+        var running = placement.Nodes.Where(node => placement.IsShard(node) && node.State != NodeState.Down).ToList();
         List<(LayoutNode, LayoutNode)> pairs = [];
         while (free.Count > 0 && running.Count > 0)
         {

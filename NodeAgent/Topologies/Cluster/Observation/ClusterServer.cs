@@ -23,8 +23,9 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
 
     public RedisEndpoint Endpoint => Report.Endpoint;
 
-    /// <summary>Returns the server's address. A node whose agent didn't reply is assumed to have the usual TLS port.</summary>
-    public NodeAddress GetAddress(int tlsPort) => Agent?.Address ?? new(Endpoint.Host, "", Endpoint.Port, Myself.BusPort, tlsPort);
+    /// <summary>Returns the server's address. If its agent didn't reply, the TLS port comes from the settings.</summary>
+    public NodeAddress GetAddress(AgentSettings settings) =>
+        Agent?.Address ?? new(Endpoint.Host, "", Endpoint.Port, Myself.BusPort, settings.GetPeerTlsPort(Endpoint.Port));
 
     /// <summary>Queries the server of an agent. Returns null if it doesn't respond or is still loading.</summary>
     public static Task<ClusterServer?> ReadAsync(INodeHost host, NodeStatus agent) =>
@@ -50,6 +51,15 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
 
     /// <summary>Returns the name of the file in which a server saves its view of the cluster.</summary>
     public static string GetFileName(ServerSettings settings) => settings.Get("cluster-config-file") ?? "nodes.conf";
+
+    /// <summary>Returns what the saved view says about a node's own server, or null if that server wasn't a master.</summary>
+    public static (bool HasSlots, long Epoch)? ReadSavedMaster(Node node) =>
+        node.Host.Files.Read(GetFileName(node.ServerSettings))?.Split('\n')
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .FirstOrDefault(fields => fields is [_, _, var flags, ..] && flags.StartsWith("myself,master", StringComparison.Ordinal))
+            is [_, _, _, _, _, _, var epoch, _, .. var slots]
+            ? (slots.Length > 0, long.TryParse(epoch, out var number) ? number : 0)
+            : null;
 
     /// <summary>Creates the command that introduces a node. If the bus uses TLS, Redis expects the TLS port.</summary>
     public static RedisCommand CreateMeet(NodeAddress address) =>

@@ -35,14 +35,15 @@ internal sealed class ClusterSurvey(IReadOnlyList<string> members, IReadOnlyList
     /// <summary>Queries all nodes.</summary>
     /// <param name="node">This node.</param>
     /// <param name="own">The status of this node's agent.</param>
-    public static async Task<ClusterSurvey> ReadAsync(Node node, NodeStatus own)
+    /// <param name="ids">The names of the nodes, if they don't announce them.</param>
+    public static async Task<ClusterSurvey> ReadAsync(Node node, NodeStatus own, NodeIds ids)
     {
         var names = node.Servers;
         var agents = (await node.Peers.AskAsync(names, node.CreateRequest())).Append(own).ToDictionary(agent => agent.Name);
         var members = await Task.WhenAll(names.Where(agents.ContainsKey).Select(name => ClusterServer.ReadAsync(node.Host, agents[name])));
-        var survey = new ClusterSurvey(names, [.. members.OfType<ClusterServer>()]);
+        var survey = new ClusterSurvey(names, [.. members.Select(ids.Apply).OfType<ClusterServer>()]);
         var others = await Task.WhenAll(survey.Absent.Select(entries => ReadRemovedAsync(node, names, entries)));
-        return new(names, [.. survey.Servers, .. others.OfType<ClusterServer>()]);
+        return new(names, [.. survey.Servers, .. others.Select(ids.Apply).OfType<ClusterServer>()]);
     }
 
     public static string? GetName(IEnumerable<ClusterNode> entries) =>

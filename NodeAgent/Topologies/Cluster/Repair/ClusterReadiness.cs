@@ -12,7 +12,7 @@ internal sealed class ClusterReadiness(Node node)
     /// <summary>The file that exists once the node has known all slots' owners. Losing a shard then doesn't make it unready.</summary>
     public const string WholeFile = "whole";
 
-    private const string Unformed = "the cluster hasn't formed, or a majority of its masters is unreachable";
+    private const string Unformed = "the cluster hasn't formed, or a majority of its primaries is unreachable";
 
     private bool _hasBeenWhole = node.Host.Files.Read(WholeFile) is not null;
     private bool _isSettled;
@@ -33,8 +33,8 @@ internal sealed class ClusterReadiness(Node node)
         var isOk = (isHealthy && _isSettled) || (_hasBeenWhole && await node.QueryAsync(ClusterNodeReport.InfoCommand) is { } info
             && info.AsString().Contains("cluster_state:ok", StringComparison.Ordinal));
         _isSettled = isHealthy && isOk;
-        var problem = !isOk ? Unformed
-            : myself.IsEmptyMaster ? "the node has no hash slots and hasn't synchronized with a master"
+        var problem = myself.IsEmptyMaster ? "the node has no hash slots and hasn't synchronized with a primary"
+            : !isOk ? Unformed
             : null;
         if (problem != Problem)
         {

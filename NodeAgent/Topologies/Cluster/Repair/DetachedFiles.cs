@@ -24,12 +24,8 @@ internal sealed class DetachedFiles(Node node, Shard shard)
     public async Task PrepareAsync()
     {
         var files = node.Host.Files;
-        var own = files.Read(ClusterServer.GetFileName(node.ServerSettings))?.Split('\n')
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .FirstOrDefault(fields => fields is [_, _, var flags, ..] && flags.StartsWith("myself,master", StringComparison.Ordinal));
-
-        // The slots follow the eighth field.
-        if (own?.Length == 8 && CopyRecord.Read(files, shard.Persistence.Configured)?.Primary is { } master && master != node.Name)
+        if (ClusterServer.ReadSavedMaster(node) is { HasSlots: false }
+            && CopyRecord.Read(files, shard.Persistence.Configured)?.Primary is { } master && master != node.Name)
         {
             node.Host.Log("deleting its copy of the shard that it was detached from");
             if (!(await shard.Persistence.SetAsideAsync(Directory) && await files.DeleteAsync(Directory) && await shard.Copy.ForgetAsync()))

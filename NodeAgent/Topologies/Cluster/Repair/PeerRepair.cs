@@ -78,8 +78,9 @@ internal sealed class PeerRepair(Node node)
             return;
         }
 
-        // A master's port changes too if its bus didn't use TLS before.
-        if (current.Host == endpoint.Host && !(_needsTlsPort == true && current.Port == node.Settings.Port))
+        // A master's port changes too if its bus didn't use TLS before, or if it's a local node.
+        if (current.Host == endpoint.Host
+            && (current.Port == node.Settings.GetPeerTlsPort(endpoint.Port) || (current.Port == endpoint.Port && _needsTlsPort != true)))
         {
             _verifiedMaster = (master.Id, endpoint);
         }
@@ -87,7 +88,7 @@ internal sealed class PeerRepair(Node node)
             && server.Myself.MasterId == master.Id && server.Report.Role!.Master == current)
         {
             // The view can be a second old, so the check above confirms that the replica hasn't been given another master.
-            node.Host.Log($"replicating from {master.HostName} at its new address, {endpoint.Host}");
+            node.Host.Log($"replicating from {master.HostName} at its new address, {endpoint}");
             await node.RunAsync(RedisCommand.Create("CLUSTER", "REPLICATE", master.Id));
         }
     }

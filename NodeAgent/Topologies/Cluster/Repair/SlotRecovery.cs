@@ -83,7 +83,7 @@ internal sealed class SlotRecovery(Node node, Func<Task<ClusterSurvey>> readSurv
                 ? $"waiting for {node.Peers.Describe(survey.Missing)}, which may have the latest writes. To continue and accept their "
                     + $"loss, run '{node.Settings.GetPromoteCommand()}' on its replica or, if no replica is left, on {node.Name}."
                 : "this node has lost its data, and is waiting for "
-                    + (lost.HasReplica ? "a replica to take over" : "the other masters to mark its old ID as failed");
+                    + (lost.HasReplica ? "a replica to take over" : "the other primaries to mark its old ID as failed");
         }
 
         // The claim with the highest epoch wins, and a new node learns the current epoch only in its first handshake.

@@ -25,7 +25,7 @@ internal sealed class MoveFiles(Node node)
     private const string Delete = "delete";
 
     /// <summary>Gets the name of the node that stores the copies.</summary>
-    public string SecondNode { get; } = $"{node.Settings.Topology}-2";
+    public string SecondNode => node.Servers.ElementAtOrDefault(1) ?? $"{node.Settings.Topology}-2";
 
     /// <summary>Gets advice for a failure to save or delete a file.</summary>
     public string Advice => $"Check that {SecondNode} is running, and that it and {node.Name} have free disk space.";

@@ -41,7 +41,7 @@ internal sealed class ReshardNodes(Node node, IReadOnlyList<ClusterServer> serve
     public bool HasLostNode => _hasLostNode;
 
     public RedisEndpoint GetTransferEndpoint(RedisEndpoint server) =>
-        Find(server).GetAddress(node.Settings.PeerTlsPort).PeerTlsPort is > 0 and var port ? server with { Port = port } : server;
+        Find(server).GetAddress(node.Settings).PeerTlsPort is > 0 and var port ? server with { Port = port } : server;
 
     /// <inheritdoc/>
     /// <remarks>Valkey uses the source's replication credentials, which any client can read. They must not be the agents' own.</remarks>
@@ -126,7 +126,7 @@ internal sealed class ReshardNodes(Node node, IReadOnlyList<ClusterServer> serve
     {
         ThrowIfCanceled(cancellationToken);
         var command = step.Arguments is ["MEET", var host, var port, ..]
-            ? ClusterServer.CreateMeet(Find(new(host, int.Parse(port, CultureInfo.InvariantCulture))).GetAddress(node.Settings.PeerTlsPort))
+            ? ClusterServer.CreateMeet(Find(new(host, int.Parse(port, CultureInfo.InvariantCulture))).GetAddress(node.Settings))
             : RedisCommand.Create("CLUSTER", [.. step.Arguments]);
         await this.RunAsync(Find(step.Node).Report, command);
     }

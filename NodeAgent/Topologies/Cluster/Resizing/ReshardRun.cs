@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Topologies.Cluster.Observation;
 using RedisLib;
@@ -38,6 +39,14 @@ internal sealed class ReshardRun : IProgress<ReshardProgress>
     /// <summary>Gets a value indicating whether the last error would recur until the data or the configuration changes.</summary>
     public bool IsBlocked { get; private set; }
 
+    /// <summary>Gets a description of the current step, with the number of slots that have moved.</summary>
+    public string Step => _progress is not { } progress ? "checking the nodes"
+        : progress.TotalSlots == 0 ? UseNames(progress.Step)
+        : string.Create(
+            CultureInfo.InvariantCulture, $"{UseNames(progress.Step)} ({progress.MovedSlots:N0} of {progress.TotalSlots:N0} slots moved)");
+
+    public IEnumerable<string> Warnings => _progress?.Warnings.Select(UseNames) ?? [];
+
     void IProgress<ReshardProgress>.Report(ReshardProgress value) => _progress = value;
 
     /// <summary>Runs an operation, and returns why it didn't finish, or null if it did.</summary>
@@ -76,9 +85,9 @@ internal sealed class ReshardRun : IProgress<ReshardProgress>
         await _nodes.RevokeExportsAsync();
         await _file.RemoveAsync(
             setting => _survey.Find(setting.Node) is { } server && !_originals.ContainsKey((server.Endpoint, setting.Name)));
-        foreach (var warning in _progress?.Warnings ?? [])
+        foreach (var warning in Warnings)
         {
-            _node.Host.Log($"resize: {UseNames(warning)}");
+            _node.Host.Log($"resize: {warning}");
         }
 
         var failure = await work;

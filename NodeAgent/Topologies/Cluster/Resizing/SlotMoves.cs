@@ -25,10 +25,15 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
     private (TopologyShape Shape, TimeSpan Until, string Reason)? _block;
     private TimeSpan _pausedUntil;
     private bool _isLoaded;
-    private bool _isRunning;
+    private ReshardRun? _run;
+    private SlotMoveStatus? _status;
+    private SlotMoveRequest? _completed;
     private bool _isHandingOver;
 
     public bool IsUnfinished { get; private set; }
+
+    /// <inheritdoc cref="NodeStatus.SlotMove"/>
+    public SlotMoveStatus? Status => _status is null || _run is null ? _status : _status with { Step = _run.Step };
 
     /// <summary>Gets a node that still has a temporary setting or whose copies of the files are needed, or null.</summary>
     public string? AwaitedNode =>
@@ -40,11 +45,14 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
 
     private string? PauseReason => node.Now < _pausedUntil ? "pausing the slot move, because a primary is about to fail over" : null;
 
+    /// <summary>Returns whether a move is unfinished, or a shape has a request that hasn't been completed.</summary>
+    public bool IsPending(TopologyShape shape) => IsUnfinished || (shape.SlotMove is { } request && request != _completed);
+
     /// <summary>Stops the moves for a while, and returns whether none is running. A replica doesn't know its master's open slots.</summary>
     public bool Pause()
     {
         _pausedUntil = _isHandingOver ? _pausedUntil : node.Now + PauseTime;
-        return _isHandingOver || !_isRunning;
+        return _isHandingOver || _run is null;
     }
 
     /// <summary>Cleans up after an interrupted move. Returns what it did, or null if there was nothing that it could do.</summary>
@@ -83,7 +91,7 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return $"waiting for {_files.SecondNode} to respond";
         }
 
-        if (HasOpenSlots(survey))
+        if (HasOpenSlots(survey) && shape.SlotMove is null)
         {
             return "a hash slot is open, but this resize didn't open it. Finish its move, or close it with CLUSTER SETSLOT.";
         }
@@ -107,6 +115,13 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
             return error;
         }
 
+        _completed = shape.SlotMove;
+        return await FinishAsync();
+    }
+
+    /// <summary>Records that no more slots have to move. Returns an error, or null on success.</summary>
+    public async Task<string?> FinishAsync()
+    {
         IsUnfinished = !await node.Host.Files.DeleteAsync(TimeoutFile) || !await _files.DeleteAsync(MoveFiles.Marker);
         return IsUnfinished ? $"failed to delete the file {MoveFiles.Marker}. {_files.Advice}" : null;
     }
@@ -123,9 +138,12 @@ internal sealed class SlotMoves(Node node, Func<string, string, Task<CommandResu
         }
 
         var (run, shape) = (new ReshardRun(node, survey, Settings, replica => HandOverAsync(survey, replica)), node.Shape);
-        _isRunning = true;
+        (_run, _status) = (run, shape.SlotMove is { Id: var id } && id != _status?.Id ? new(id, []) : _status);
         var error = await run.RunAsync(shards, start, getInterruption);
-        _isRunning = false;
+        _run = null;
+        _status = _status is null
+            ? null
+            : _status with { Warnings = [.. _status.Warnings.Union(run.Warnings)], Blocker = run.IsBlocked ? error : null };
         _block = run.IsBlocked ? (shape, node.Now + BlockedInterval, error!) : null;
         return error;
     }
