@@ -46,12 +46,6 @@ internal static partial class HostingLog
     [LoggerMessage(5, LogLevel.Information, "{Topology}: failed over to {Masters} (previously {Before}).")]
     public static partial void MastersChanged(ILogger logger, string topology, string masters, string before);
 
-    [LoggerMessage(6, LogLevel.Information, "{Topology}: the topology was repaired and is healthy.")]
-    public static partial void Repaired(ILogger logger, string topology);
-
-    [LoggerMessage(7, LogLevel.Warning, "{Topology}: the topology is unhealthy and the repair failed: {Reason}")]
-    public static partial void NotRepaired(ILogger logger, string topology, string reason);
-
     [LoggerMessage(8, LogLevel.Warning, "{Topology}: {Problems}")]
     public static partial void Unhealthy(ILogger logger, string topology, string problems);
 
@@ -141,19 +135,6 @@ internal static partial class HostingLog
 
     [LoggerMessage(64, LogLevel.Warning, "{Topology} is {Wait}")]
     public static partial void WaitingForPrimary(ILogger logger, string topology, string wait);
-
-    [LoggerMessage(
-        65,
-        LogLevel.Warning,
-        "{Topology}: {Primary} has lost its data, and won't start until its replica {Replica} responds. "
-        + "Resume that replica, or run 'kill' on it to give up its copy.")]
-    public static partial void WaitingForReplica(ILogger logger, string topology, string primary, string replica);
-
-    [LoggerMessage(
-        66,
-        LogLevel.Warning,
-        "{Topology}: promoted {Replica} because the WithAvailabilityAfter wait is over. Writes that only {Primary} had are lost.")]
-    public static partial void PromotedAfterWait(ILogger logger, string topology, string replica, string primary);
 
     [LoggerMessage(
         67,

@@ -33,6 +33,15 @@ internal sealed class OperationLeases
         }
     }
 
+    /// <summary>Returns whether an operation is running on a resource.</summary>
+    public bool IsRunning(Operation operation, string resource)
+    {
+        lock (_gate)
+        {
+            return _held.Exists(lease => lease.Operation == operation && lease.Resources.Contains(resource));
+        }
+    }
+
     /// <summary>Marks resources as busy until the returned lease is disposed.</summary>
     /// <exception cref="DistributedApplicationException">A resource is busy with an operation that excludes this one.</exception>
     public IDisposable Acquire(Operation operation, params string[] resources)

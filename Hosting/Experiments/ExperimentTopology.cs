@@ -23,12 +23,14 @@ internal sealed class ExperimentTopology(RunningTopology topology)
 
     public TimeProvider Time => topology.Services.Time;
 
+    /// <summary>Gets a value indicating whether a network fault is active, or an experiment has reserved the topology.</summary>
+    public bool HasFault => Controller.Faults.Active.Count > 0 || topology.Services.Leases.IsRunning(Operation.Experiment, Name);
+
     private IEnumerable<string> Primaries => Controller.Description?.Masters.Select(Controller.GetName) ?? [];
 
-    /// <summary>Marks the topology as busy and suspends its repair, until the returned object is disposed.</summary>
+    /// <summary>Marks the topology as busy until the returned object is disposed.</summary>
     /// <exception cref="DistributedApplicationException">A drill is running.</exception>
-    public IDisposable Reserve() =>
-        new Reservation(topology.Services.Leases.Acquire(Operation.Experiment, Name), Controller.RepairSuspension.Suspend());
+    public IDisposable Reserve() => topology.Services.Leases.Acquire(Operation.Experiment, Name);
 
     /// <summary>Throws if a fault names an unknown node, or needs the relay and the topology has none.</summary>
     public void Validate(FaultDefinition fault)
@@ -122,9 +124,4 @@ internal sealed class ExperimentTopology(RunningTopology topology)
 
     /// <summary>Returns the current state of a node's resource, or null if it has none yet.</summary>
     public CustomResourceSnapshot? GetState(string node) => topology.Services.GetState(node);
-
-    private sealed class Reservation(params IDisposable[] holds) : IDisposable
-    {
-        public void Dispose() => Array.ForEach(holds, hold => hold.Dispose());
-    }
 }

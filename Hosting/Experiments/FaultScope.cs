@@ -2,7 +2,7 @@ using RedisTopologies.Hosting.Experiments;
 
 namespace RedisTopologies;
 
-/// <summary>Represents an injected fault. Disposing it ends the fault. Automatic repair is suspended until the fault ends.</summary>
+/// <summary>Represents an injected fault. Disposing it ends the fault.</summary>
 public sealed class FaultScope : IAsyncDisposable
 {
     /// <summary>How long to observe the writes in a cluster when a fault doesn't specify a key.</summary>
@@ -43,20 +43,20 @@ public sealed class FaultScope : IAsyncDisposable
         var target = await SelectTargetAsync(topology, fault, cancellationToken).ConfigureAwait(false);
         var running = new RunningFault(topology, fault.Definition, target);
         var before = await topology.Activity.SampleAsync(target.Shard.Nodes, cancellationToken).ConfigureAwait(false);
-        var suspension = topology.Reserve();
+        var reservation = topology.Reserve();
         try
         {
             await running.StartAsync(onEffect: null, waitForWrite: null, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
-            suspension.Dispose();
+            reservation.Dispose();
             await running.EndAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
         var scope = new FaultScope(running, target.Node, exceptions);
-        scope._metTraffic = scope.EndLaterAsync(topology, fault.Duration, before, suspension);
+        scope._metTraffic = scope.EndLaterAsync(topology, fault.Duration, before, reservation);
         exceptions.Start();
         return scope;
     }
@@ -86,9 +86,9 @@ public sealed class FaultScope : IAsyncDisposable
 
     /// <summary>Ends the fault when it is disposed or its duration has elapsed. Returns whether it met client traffic.</summary>
     private async Task<bool> EndLaterAsync(
-        ExperimentTopology topology, TimeSpan? duration, IReadOnlyDictionary<string, NodeActivity> before, IDisposable suspension)
+        ExperimentTopology topology, TimeSpan? duration, IReadOnlyDictionary<string, NodeActivity> before, IDisposable reservation)
     {
-        using (suspension)
+        using (reservation)
         {
             try
             {

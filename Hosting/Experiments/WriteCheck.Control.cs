@@ -16,7 +16,7 @@ internal sealed partial class WriteCheck<T>
     private readonly List<string> _warnings = [];
 
     /// <summary>Gets a value indicating whether a test or another check has injected a fault, which invalidates a control run.</summary>
-    private bool HasOtherFault => topology.Controller.RepairSuspension.Token.IsCancellationRequested;
+    private bool HasOtherFault => topology.HasFault;
 
     private static FaultCheckException CreateControlFailure(string summary, IEnumerable<string> findings, string advice) =>
         new(string.Join('\n', [$"The control run failed: {summary}", .. findings, advice])) { Reason = FaultCheckFailure.ControlFailed };
@@ -150,7 +150,7 @@ internal sealed partial class WriteCheck<T>
         }
 
         var source = await _reader.FindSourceAsync(when, cancellationToken).ConfigureAwait(false);
-        if (source == ReadSource.Unknown && _suspension is not null)
+        if (source == ReadSource.Unknown && _reservation is not null)
         {
             _warnings.Add(
                 $"The check couldn't confirm that the read-back reached {topology.Name}, because other clients were reading, or a node "

@@ -12,11 +12,8 @@ internal sealed partial class WriteCheck<T>(
 {
     private const string AfterFault = "after the fault";
 
-    /// <summary>The time that the servers get to converge without repair. Sentinels take 10 to 20 seconds to demote a master.</summary>
-    private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromSeconds(25);
-
-    /// <summary>The time that a topology gets to become healthy with automatic repair. It allows for two repairs.</summary>
-    private static readonly TimeSpan RepairTimeout = TimeSpan.FromSeconds(40);
+    /// <summary>The time that a topology gets to become healthy. It allows for a full synchronization.</summary>
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>How long the topology must stay healthy, because a failover that began during the fault can complete after it.</summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
@@ -36,7 +33,7 @@ internal sealed partial class WriteCheck<T>(
     private readonly TimeProvider _time = topology.Time;
     private readonly CheckRecorder _recorder = new(topology.Name, fault, options, topology.Time);
     private readonly CheckReader<T> _reader = new(topology, data, options.DrainTimeout);
-    private IDisposable? _suspension;
+    private IDisposable? _reservation;
     private bool _hasStartedPromotion;
     private bool _hasMissedFailover;
 
@@ -56,7 +53,7 @@ internal sealed partial class WriteCheck<T>(
                 + $"{Format(options.Interval)}. Decrease {nameof(options.Interval)} or lengthen the fault.");
         }
 
-        if (!await topology.WaitUntilHealthyAsync(TimeSpan.Zero, RepairTimeout, cancellationToken).ConfigureAwait(false))
+        if (!await topology.WaitUntilHealthyAsync(TimeSpan.Zero, RecoveryTimeout, cancellationToken).ConfigureAwait(false))
         {
             throw CreateUnhealthyFailure("before the check");
         }
@@ -119,7 +116,7 @@ internal sealed partial class WriteCheck<T>(
         }
         finally
         {
-            _suspension?.Dispose();
+            _reservation?.Dispose();
         }
     }
 
@@ -153,12 +150,12 @@ internal sealed partial class WriteCheck<T>(
         }
 
         var running = new RunningFault(topology, fault.Definition, target);
-        _suspension = topology.Reserve();
+        _reservation = topology.Reserve();
         var held = HoldFaultAsync(running, target, cancellationToken);
         await held.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Restore the topology even after a failure or a cancellation, but report the earlier exception.
-        var restored = RestoreAsync(running, target, cancellationToken);
+        var restored = RestoreAsync(running, target);
         await restored.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await held.ConfigureAwait(false);
         await restored.ConfigureAwait(false);
@@ -220,8 +217,8 @@ internal sealed partial class WriteCheck<T>(
         }
     }
 
-    /// <summary>Ends the fault and waits until the topology is healthy. Cancellation only lets automatic repair start sooner.</summary>
-    private async Task RestoreAsync(RunningFault running, FaultTarget target, CancellationToken cancellationToken)
+    /// <summary>Ends the fault and waits until the topology is healthy. It can't be canceled.</summary>
+    private async Task RestoreAsync(RunningFault running, FaultTarget target)
     {
         _recorder.EndFault();
         await running.EndAsync().ConfigureAwait(false);
@@ -241,16 +238,9 @@ internal sealed partial class WriteCheck<T>(
             }
         }
 
-        var converged = topology.WaitUntilHealthyAsync(SettlingTime, ConvergenceTimeout, cancellationToken);
-        await ((Task)converged).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!converged.IsCompletedSuccessfully || !await converged.ConfigureAwait(false))
+        if (!await topology.WaitUntilHealthyAsync(SettlingTime, RecoveryTimeout, CancellationToken.None).ConfigureAwait(false))
         {
-            _recorder.Add("Automatic repair resumes");
-            _suspension!.Dispose();
-            if (!await topology.WaitUntilHealthyAsync(SettlingTime, RepairTimeout, CancellationToken.None).ConfigureAwait(false))
-            {
-                throw CreateUnhealthyFailure(AfterFault);
-            }
+            throw CreateUnhealthyFailure(AfterFault);
         }
 
         _recorder.Add("Topology is healthy");

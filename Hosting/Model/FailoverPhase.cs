@@ -17,6 +17,10 @@ internal sealed record FailoverPhase(string Name, params string[] Messages)
     /// <summary>Gets a value indicating whether the phase follows the promotion instead of preceding it.</summary>
     public bool FollowsPromotion { get; init; }
 
+    /// <summary>Gets the phase that ends when a replica's agent considers its primary failed.</summary>
+    public static FailoverPhase Detection { get; } =
+        new("detection: the primary has exited or is unresponsive", "asking for votes") { NeedsFailure = true, IsOnNewPrimary = true };
+
     /// <summary>Gets the catch-up phase of a topology whose agents perform the handover.</summary>
     public static FailoverPhase Handover { get; } = CatchUp("handing over to ") with { IsOnNewPrimary = false };
 

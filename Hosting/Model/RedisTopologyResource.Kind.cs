@@ -4,8 +4,6 @@ using RedisLib.Administration;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Planning.Files;
-using RedisTopologies.Hosting.Planning.LocalMachine;
 using NodeKind = NodeAgent.Core.Settings.NodeKind;
 
 namespace Aspire.Hosting.ApplicationModel;
@@ -28,9 +26,7 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets the number of replicas that each master must keep, so that it can be replaced automatically.</summary>
     internal virtual int ReplicasForFailover => 0;
 
-    /// <summary>
-    /// Gets a value indicating whether the nodes themselves decide on a removal, and replace a master that is removed.
-    /// </summary>
+    /// <summary>Gets a value indicating whether the nodes vote on each removal, so that a node must keep running until then.</summary>
     internal virtual bool VotesOnMembership => false;
 
     /// <summary>Gets the name of the icon shown for the topology in the dashboard.</summary>
@@ -59,13 +55,11 @@ public abstract partial class RedisTopologyResource
     /// <summary>Gets the shared secret that nodes use to authenticate to each other, or null if there is none.</summary>
     internal virtual ParameterResource? PeerSecret => null;
 
-    /// <summary>
-    /// Gets a value indicating whether the nodes persist their own roles instead of being assigned a role on every start.
-    /// </summary>
+    /// <summary>Gets a value indicating whether the servers store their roles, and agree among themselves on the primaries.</summary>
     internal virtual bool PersistsRoles => false;
 
     /// <summary>Gets a value indicating whether local nodes run under agents, which form the topology and choose its primary.</summary>
-    internal virtual bool HasLocalAgents => false;
+    internal virtual bool HasLocalAgents => true;
 
     /// <summary>
     /// Gets a value indicating whether an operator must replace a partitioned master, by forcing a failover and later demoting that master.
@@ -77,12 +71,6 @@ public abstract partial class RedisTopologyResource
 
     /// <summary>Gets the phases that a failover can have in addition to the promotion, in order.</summary>
     internal virtual IReadOnlyList<FailoverPhase> FailoverPhases => [];
-
-    /// <summary>Gets the setting that keeps an automatic failover from promoting a node, or null if there is none.</summary>
-    internal virtual NodeSwitch? PromotionSetting => null;
-
-    /// <summary>Gets a value indicating whether a repair is delayed to give the servers time to recover on their own.</summary>
-    internal virtual bool IsSelfHealing => true;
 
     /// <summary>
     /// Gets a sentence that describes what data is lost when a node crashes. It is shown in the confirmation for the kill command.
@@ -135,28 +123,6 @@ public abstract partial class RedisTopologyResource
 
     /// <summary>Adds the mode-specific settings to the specification that is passed to the topology administrator.</summary>
     internal virtual TopologySpecification CompleteSpecification(TopologySpecification common) => common;
-
-    /// <summary>
-    /// Finds nodes that have lost required files and therefore must not restart at their previous address. Returns the missing files, keyed
-    /// by node name.
-    /// </summary>
-    /// <param name="directory">The persistent directory of the topology.</param>
-    /// <param name="saved">The state that the previous run saved.</param>
-    /// <param name="getVolumeName">Returns the name of a node's volume. It's null if the files are in the directory.</param>
-    internal virtual IReadOnlyDictionary<string, string> FindLostFiles(
-        TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
-        ImmutableDictionary<string, string>.Empty;
-
-    /// <summary>
-    /// Gets a function that returns the nodes whose volumes are missing required files, or null if the topology has no required files.
-    /// </summary>
-    internal virtual Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>>? FindEmptyVolumes => null;
-
-    /// <summary>
-    /// Determines whether an unhealthy topology should be formed again. By default, it is if all nodes respond and have no agents.
-    /// </summary>
-    internal virtual bool NeedsRepair(TopologyDescription description) =>
-        !HasLocalAgents && description.Nodes.All(node => node.Role != NodeRole.Unknown);
 
     /// <summary>Returns the role of a responding node as shown in the dashboard.</summary>
     internal virtual string GetRoleText(NodeDescription node) => node.Role switch

@@ -1,5 +1,4 @@
 using System.Net;
-using RedisLib;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
@@ -9,30 +8,15 @@ namespace RedisTopologies.Hosting.Planning;
 /// <summary>Selects the ports that the nodes and the relay of a topology announce.</summary>
 internal static class PortAssignment
 {
-    /// <summary>
-    /// Assigns ports to the nodes, preferring fixed ports, then saved ports, then free ports. A node that has lost required files gets new
-    /// ports.
-    /// </summary>
-    /// <exception cref="DistributedApplicationException">A node has lost required files, but its port is fixed.</exception>
+    /// <summary>Assigns ports to the nodes, preferring fixed ports, then saved ports, then free ports.</summary>
     public static Dictionary<string, NodePorts> ForNodes(
-        RedisTopologyResource topology,
-        TopologyShape shape,
-        PersistedState? saved,
-        IReadOnlyDictionary<string, string> lost,
-        Dictionary<string, NodePorts> freePorts,
-        TopologyDirectory directory)
+        RedisTopologyResource topology, TopologyShape shape, PersistedState? saved, Dictionary<string, NodePorts> freePorts)
     {
         var savedPorts = saved?.Ports ?? new Dictionary<string, NodePorts>();
         FreePorts.Reserve(savedPorts.Values.SelectMany(node => node.All).Concat(saved?.FaultRelayPorts?.All ?? []));
         if (topology.Settings.FirstPort is { } first)
         {
-            return lost.Count == 0
-                ? FixedPorts.Assign(topology, shape, first, savedPorts)
-                : throw new DistributedApplicationException(
-                    $"{string.Join(" and ", lost.Keys)} in the {ModeNames.Of(topology.Mode)} {topology.Name} lost its files "
-                    + $"({lost.Values.First()}). Starting it empty on the same fixed port would erase the data on its replicas. "
-                    + "Restore the files, or remove FirstPort so that only this node gets a new port and a replica replaces it. "
-                    + $"If you no longer need the data, delete {directory.Path}.");
+            return FixedPorts.Assign(topology, shape, first, savedPorts);
         }
 
         // Cache the allocated ports so that they don't change when the nodes are recreated.
@@ -51,7 +35,7 @@ internal static class PortAssignment
 
         return shape.NodeNames(topology.Name).Index().ToDictionary(
             node => node.Item,
-            node => (lost.ContainsKey(node.Item) ? null : savedPorts.GetValueOrDefault(node.Item)) ?? TakeFree(node.Item, node.Index),
+            node => savedPorts.GetValueOrDefault(node.Item) ?? TakeFree(node.Item, node.Index),
             StringComparer.Ordinal);
     }
 

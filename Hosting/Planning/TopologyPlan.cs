@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using RedisTopologies.Hosting.Model.Configuration;
@@ -35,12 +34,12 @@ internal sealed class TopologyPlan
         IsPersistent = runtime.IsPersistent;
         Server = Decision.IsContainer ? ServerRelease.FromImage(settings.Image) : Machine.ServerProgram(Executable).Release;
         Tls = runtime.Tls.Value;
-        SavedState = runtime.SavedState is { } saved ? WithoutLostNodes(saved) : null;
+        SavedState = runtime.SavedState;
 
         // The nodes of the previous run must all exist until a resize has moved their data.
         var savedNodes = SavedState is not null && topology.IsResizable ? Membership.GetHighestNumber(SavedState) : 0;
         Shape = topology.Shape.WithSpares(Math.Max(topology.Shape.Spares, savedNodes - topology.Shape.Size.DataNodes));
-        _ports = PortAssignment.ForNodes(topology, Shape, SavedState, FindLostFiles(SavedState), freePorts, Directory);
+        _ports = PortAssignment.ForNodes(topology, Shape, SavedState, freePorts);
         _ports = Tls is { HasPlaintextPorts: true } ? PortAssignment.WithTlsPorts(_ports, SavedState) : _ports;
         _ports = topology.HasLocalAgents
             ? PortAssignment.WithAgentPorts(_ports, IsPersistent ? SavedState : null)
@@ -213,17 +212,4 @@ internal sealed class TopologyPlan
         var recorded = Decision.IsContainer ? SavedState?.ContainerFormat : null;
         return Directory.IsPersistent && Server is { } server ? RdbCompatibility.Validate(server, settings, files, recorded) : null;
     }
-
-    /// <summary>Removes the nodes that the AppHost no longer declares and that have lost their files, so no data is left to move.</summary>
-    private PersistedState WithoutLostNodes(PersistedState saved)
-    {
-        var undeclared = saved.GetMembers().Except(Resource.Shape.NodeNames(Name)).ToArray();
-        var gone = undeclared.Length == 0 ? [] : undeclared.Intersect(FindLostFiles(saved).Keys);
-        return saved with { Members = [.. saved.GetMembers().Except(gone)] };
-    }
-
-    /// <summary>Returns the missing files or volumes, keyed by node name.</summary>
-    private IReadOnlyDictionary<string, string> FindLostFiles(PersistedState? saved) => saved is null
-        ? ImmutableDictionary<string, string>.Empty
-        : Resource.FindLostFiles(Directory, saved, Decision.IsContainer && Resource.Settings.UseDataVolumes ? GetVolumeName : null);
 }

@@ -11,9 +11,6 @@ internal interface ICustomPublishing
     /// <summary>Gets the number of masters among which a new topology divides its keys, or null if one primary holds all keys.</summary>
     int? Shards => null;
 
-    /// <summary>Gets the time for which a published primary can be silent before it's replaced, or null for the default.</summary>
-    TimeSpan? DetectionTime => null;
-
     /// <summary>Returns the topology's implementation, or the defaults if it has none.</summary>
     static ICustomPublishing For(RedisTopologyResource topology) => topology as ICustomPublishing ?? new Defaults();
 

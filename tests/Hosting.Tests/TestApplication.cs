@@ -18,10 +18,10 @@ internal sealed class TestApplication : IAsyncDisposable
     public const string Password = "kept-between-runs";
 
     /// <summary>
-    /// The time limit for the application's startup and all later waits. A topology starts in about three seconds on an idle machine, but
+    /// The time limit for the application's startup and all later waits. A topology starts in a few seconds on an idle machine, but
     /// tests run in parallel, and some of them resize a topology several times.
     /// </summary>
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(5);
 
     private readonly KitApplication _kit;
     private readonly DistributedApplication _application;

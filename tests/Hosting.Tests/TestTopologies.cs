@@ -15,6 +15,10 @@ internal static class TestTopologies
         _ => builder.AddRedisReplication(name),
     };
 
+    /// <summary>Raises a cluster's node timeout, which a TLS handshake on the bus can exceed while many tests start at once.</summary>
+    public static IResourceBuilder<T> WithTimeForHandshakes<T>(this IResourceBuilder<T> topology)
+        where T : RedisTopologyResource => topology.WithFailoverTimes(clusterNodeTimeout: TimeSpan.FromSeconds(5));
+
     /// <summary>Upgrades an <c>AddRedis</c> resource to a topology whose nodes run as processes.</summary>
     public static IResourceBuilder<RedisResource> Upgrade(IResourceBuilder<RedisResource> redis, RedisMode mode)
     {

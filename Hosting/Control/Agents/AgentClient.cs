@@ -4,6 +4,7 @@ using NodeAgent.Host.Channel;
 using NodeAgent.Host.Common;
 using RedisTopologies.Hosting.Planning;
 using RedisTopologies.Hosting.Planning.Encryption;
+using RedisTopologies.Hosting.Planning.Files;
 using AgentShape = NodeAgent.Core.Settings.TopologyShape;
 
 namespace RedisTopologies.Hosting.Control.Agents;
@@ -27,6 +28,7 @@ internal sealed class AgentClient(TopologyPlan plan, TimeProvider time) : IAsync
 
     private readonly Dictionary<string, PeerLink> _links = new(StringComparer.Ordinal);
     private readonly Lazy<string> _secret = new(() => PersistentKeys.GetNodeSecret(plan.IsPersistent ? plan.Directory.Path : null));
+    private volatile ResizeRequest _request = new(new([], [], Shards: null), Id: "");
     private bool _isDisposed;
 
     /// <summary>Gets the secret with which the agents authenticate each other and the AppHost.</summary>
@@ -34,6 +36,14 @@ internal sealed class AgentClient(TopologyPlan plan, TimeProvider time) : IAsync
 
     /// <summary>Gets or sets a function that returns the origin of a node's data, in case the node has no record of it.</summary>
     public Func<string, EarlierCopy?> GetEarlierCopy { get; set; } = _ => null;
+
+    /// <summary>Gets the name of the data node that coordinates a resize.</summary>
+    public string Coordinator => plan.DataNodes.First(_request.GetFilter(plan.Membership)).Name;
+
+    /// <summary>Makes the agents apply a resize, although the topology's members haven't changed yet.</summary>
+    /// <param name="resize">The resize, or null to return to the members and stop moving slots.</param>
+    /// <returns>The ID under which the agents report the progress of the slot moves.</returns>
+    public string Request(PendingResize? resize) => (_request = new(resize ?? new([], [], Shards: null), $"{Guid.NewGuid():N}")).Id;
 
     /// <summary>Returns the status of a node, or null if its agent doesn't reply.</summary>
     public Task<NodeStatus?> AskAsync(string node) => SendAsync(node, new(RequestKind.Status, node), StatusTimeout);
@@ -87,9 +97,21 @@ internal sealed class AgentClient(TopologyPlan plan, TimeProvider time) : IAsync
 
     private AgentShape GetShape()
     {
-        var isMember = plan.DataNodes.Select(node => plan.Membership.Includes(node.Name)).ToList();
+        var request = _request;
+        var isMember = plan.DataNodes.Select(request.GetFilter(plan.Membership)).ToList();
         var count = isMember.LastIndexOf(true) + 1;
         var skipped = string.Join(',', Enumerable.Range(1, count).Where(number => !isMember[number - 1]));
-        return new(count, plan.Sentinels.Count, ReplicasPerShard: 0) { Skipped = skipped.Length > 0 ? skipped : null };
+        return new(count, plan.Sentinels.Count, ReplicasPerShard: plan.Shape.HasBus ? plan.Resource.AsyncReplicasPerMaster : 0)
+        {
+            Skipped = skipped.Length > 0 ? skipped : null,
+            SlotMove = request.Resize.Shards is { } shards ? new(shards, request.Id) : null,
+        };
+    }
+
+    private sealed record ResizeRequest(PendingResize Resize, string Id)
+    {
+        /// <summary>Returns a function that tests whether a node is a member after the resize.</summary>
+        public Func<IRedisNodeResource, bool> GetFilter(Membership membership) =>
+            node => (membership.Includes(node.Name) || Resize.Joining.Contains(node.Name)) && !Resize.Leaving.Contains(node.Name);
     }
 }

@@ -29,15 +29,29 @@ internal sealed class AgentFailover(
     /// <summary>Gets a function that returns whether an injected fault separates two nodes.</summary>
     public required Func<string, string, bool> IsCut { get; init; }
 
-    /// <summary>Asks the primary to hand over its role. If it has exited, promotes a replica instead.</summary>
+    private bool IsSharded => plan.Shape.Masters > 1;
+
+    /// <summary>Returns whether a node is a primary that has a running replica to hand over to.</summary>
+    public bool CanHandOver(TopologyDescription observed, string node) => observed.Masters.Contains(GetEndpoint(node))
+        && observed.Nodes.Any(replica => replica.Role == NodeRole.Replica && replica.MasterEndpoint == GetEndpoint(node)
+            && monitor[GetName(replica.Endpoint)] is { IsStopping: false, Copy: null or { IsLinked: true, Priority: > 0 } });
+
+    /// <summary>Asks a primary to hand over its role. If it has exited, promotes a replica instead.</summary>
     /// <param name="node">The replica to promote, or null to let the agents choose. A named replica is promoted even if it's stale.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
     public async Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
     {
-        var observed = await observer.PollAsync(cancellationToken).ConfigureAwait(false);
-        if (observed.Masters is [var primary])
+        // A Raft group can't promote a node by force, but usually elects a leader within a second.
+        if (plan.Resource.VotesOnMembership
+            && !await WaitAsync(now => now.Masters is [_], FollowTimeout, cancellationToken).ConfigureAwait(false))
         {
-            return await HandOverAsync(GetName(primary), node, cancellationToken).ConfigureAwait(false);
+            throw new RedisAdministrationException($"{observer.Description!.ProblemText}.");
+        }
+
+        var observed = await observer.PollAsync(cancellationToken).ConfigureAwait(false);
+        if (FindPrimary(observed, node) is { } primary)
+        {
+            return await HandOverAsync(primary, node, cancellationToken).ConfigureAwait(false);
         }
 
         var replica = ChooseReplica(observed, node);
@@ -58,7 +72,7 @@ internal sealed class AgentFailover(
     public async Task<FailoverResult> ForceAsync(string? node, CancellationToken cancellationToken)
     {
         var observed = await observer.PollAsync(cancellationToken).ConfigureAwait(false);
-        var primary = observed.Masters is [var only] ? GetName(only) : null;
+        var primary = FindPrimary(observed, node);
         if (primary is not null && !plan.Resource.NeedsOperator)
         {
             throw new RedisAdministrationException(
@@ -91,13 +105,34 @@ internal sealed class AgentFailover(
         }
     }
 
+    /// <summary>Returns the primary of a replica's shard, or null if that shard has none.</summary>
+    /// <remarks>If no replica is named, a shard without a primary is chosen first, and then one that has a healthy replica.</remarks>
+    private string? FindPrimary(TopologyDescription observed, string? node)
+    {
+        if (!IsSharded)
+        {
+            return observed.Masters is [var only] ? GetName(only) : null;
+        }
+
+        var replicas = observed.Nodes
+            .Where(one => one.Role == NodeRole.Replica && (node is null || one.Endpoint == GetEndpoint(node))).ToList();
+        return replicas is [] || replicas.Exists(replica => !HasPrimary(observed, replica.Endpoint))
+            ? null
+            : GetName(replicas.MinBy(replica => replica.Problem is not null)!.MasterEndpoint!.Value);
+    }
+
+    private static bool HasPrimary(TopologyDescription observed, RedisEndpoint replica) => observed.Nodes.Any(
+        node => node.Endpoint == replica && node.MasterEndpoint is { } primary && observed.Masters.Contains(primary));
+
     private NodeStatus ChooseReplica(TopologyDescription observed, string? node) =>
-        monitor.GetReplicas(observed).FirstOrDefault(agent => (node ?? agent.Name) == agent.Name)
+        monitor.GetReplicas(observed)
+            .FirstOrDefault(agent => node is null ? !IsSharded || !HasPrimary(observed, GetEndpoint(agent.Name)) : node == agent.Name)
         ?? throw new RedisAdministrationException(node is null
             ? $"{plan.Name} has no running replica to promote."
             : $"{node} can't be promoted, because it isn't a running replica.");
 
-    private async Task<FailoverResult> HandOverAsync(string primary, string? successor, CancellationToken cancellationToken)
+    /// <summary>Asks a primary to hand its role to a replica, or to the one that it prefers if the successor is null.</summary>
+    public async Task<FailoverResult> HandOverAsync(string primary, string? successor, CancellationToken cancellationToken)
     {
         // The primary would choose another replica if the requested one can't take over.
         if (successor is not null
@@ -108,16 +143,19 @@ internal sealed class AgentFailover(
                 $"{successor} can't be promoted: {monitor[successor]?.Problem ?? "it isn't a running replica"}.");
         }
 
+        var shard = GetShard(primary);
         await RunAsync(primary, successor is null ? ["leave"] : ["leave", successor], cancellationToken).ConfigureAwait(false);
-        return new(GetEndpoint(primary), await WaitForRolesAsync(primary, isPlanned: true, cancellationToken).ConfigureAwait(false));
+        var promoted = await WaitForRolesAsync(shard, primary, isPlanned: true, cancellationToken).ConfigureAwait(false);
+        return new(GetEndpoint(primary), promoted);
     }
 
     private async Task<FailoverResult> PromoteAsync(NodeStatus replica, CancellationToken cancellationToken)
     {
         var source = replica.Copy!.Source;
         var previous = source != replica.Name && plan.DataNodes.Any(node => node.Name == source) ? source! : replica.Name;
+        var shard = GetShard(replica.Name);
         await RunAsync(replica.Name, ["promote"], cancellationToken).ConfigureAwait(false);
-        var promoted = await WaitForRolesAsync(previous == replica.Name ? null : previous, isPlanned: false, cancellationToken)
+        var promoted = await WaitForRolesAsync(shard, previous == replica.Name ? null : previous, isPlanned: false, cancellationToken)
             .ConfigureAwait(false);
         return new(GetEndpoint(previous), promoted, MayHaveLostWrites: true);
     }
@@ -130,8 +168,17 @@ internal sealed class AgentFailover(
         }
     }
 
-    /// <summary>Waits until there is a new primary, and briefly until the nodes that can reach it follow it.</summary>
-    private async Task<RedisEndpoint> WaitForRolesAsync(string? previous, bool isPlanned, CancellationToken cancellationToken)
+    /// <summary>Returns the nodes that share a primary with a node, including that primary and any sentinels.</summary>
+    private List<RedisEndpoint> GetShard(string node)
+    {
+        var nodes = observer.Description!.Nodes;
+        var primary = nodes.FirstOrDefault(one => one.Endpoint == GetEndpoint(node))?.MasterEndpoint ?? GetEndpoint(node);
+        return [.. nodes.Where(one => !IsSharded || (one.MasterEndpoint ?? one.Endpoint) == primary).Select(one => one.Endpoint)];
+    }
+
+    /// <summary>Waits until a shard has a new primary, and briefly until the nodes that can reach it follow it.</summary>
+    private async Task<RedisEndpoint> WaitForRolesAsync(
+        List<RedisEndpoint> shard, string? previous, bool isPlanned, CancellationToken cancellationToken)
     {
         RedisEndpoint? promoted = null;
         await WaitAsync(IsComplete, FollowTimeout, cancellationToken).ConfigureAwait(false);
@@ -139,8 +186,9 @@ internal sealed class AgentFailover(
             $"{plan.Name} has no new primary after {FollowTimeout.TotalSeconds} s: {observer.Description!.ProblemText}");
 
         bool IsComplete(TopologyDescription now) =>
-            (promoted = now.Masters is [var only] && GetName(only) != previous ? only : promoted) is { } primary
-            && now.Nodes.Where(node => node.Role != NodeRole.Unknown && node.Endpoint != primary)
+            (promoted = now.Masters.Intersect(shard).ToList() is [var only] && GetName(only) != previous ? only : promoted) is { } primary
+            && monitor[GetName(primary)]?.Copy is not { IsOpen: false }
+            && now.Nodes.Where(node => node.Role != NodeRole.Unknown && node.Endpoint != primary && shard.Contains(node.Endpoint))
                 .Select(node => GetName(node.Endpoint))
                 .Where(node => (isPlanned || node != previous) && !IsCut(node, GetName(primary)))
                 .All(node => Follows(now, node, primary));

@@ -19,12 +19,17 @@ internal sealed class AgentFile(TopologyPlan plan, Func<IRedisNodeResource, Node
         var (topology, settings) = (plan.Resource, plan.Resource.Settings);
 
         // The agent adds the credentials, and puts the user's lines after the generated ones.
-        var generated = topology.BuildConfiguration(node, configuration with { Password = null, Extra = [] });
+        var generated = topology.BuildConfiguration(
+            node, configuration with { Password = null, HasPassword = configuration.HasPassword, Extra = [] });
+        var ports = GetPorts(node, configuration.Address);
         var agent = new AgentSettings
         {
             Kind = topology.GetKind(node),
             Topology = plan.Name,
-            Port = configuration.Address.Port,
+            Shape = topology.IsResizable ? null : new(plan.Shape.DataNodes, Sentinels: 0, topology.AsyncReplicasPerMaster),
+            Port = ports.Server,
+            BusPort = configuration.Address.BusPort,
+            PeerTlsPort = topology.GetKind(node) == NodeKind.Cluster ? ports.SecondServer : 0,
             UsesTls = plan.Tls is { HasPlaintextPorts: false },
             IsRaftNode = settings.RaftNode == true || plan.Decision.FallbackExecutable is not null,
             Configuration = [.. ConfigFileBuilder.GetLines(generated)],
@@ -40,6 +45,13 @@ internal sealed class AgentFile(TopologyPlan plan, Func<IRedisNodeResource, Node
             : (Path.Combine(LocalAgent.SettingsDirectory, "settings.json"), NodeLauncher.WriteSettings(agent));
     }
 
+    /// <summary>Returns a node's announced ports, starting with the one that the agents give to their servers.</summary>
+    /// <remarks>With both kinds of port, an agent connects without TLS, so a cluster lists the non-TLS ports in its replies.</remarks>
+    private LocalPorts GetPorts(IRedisNodeResource node, NodeAddress address) =>
+        address.PlaintextPort != 0 && plan.Resource.GetKind(node) == NodeKind.Cluster
+            ? new(address.PlaintextPort, address.AgentPort, address.Port)
+            : new(address.Port, address.AgentPort, address.PlaintextPort);
+
     private LocalSettings CreateLocalSettings(IRedisNodeResource node, NodeConfiguration configuration)
     {
         Dictionary<string, string> variables = new(StringComparer.Ordinal) { ["NODE"] = node.Name, ["PEER_SECRET"] = secret };
@@ -54,8 +66,7 @@ internal sealed class AgentFile(TopologyPlan plan, Func<IRedisNodeResource, Node
             Host = configuration.Address.Host,
             ListenAddress = plan.Decision.IsContainer ? null : direct.Host,
             DirectPorts = new(direct.PlaintextPort == 0 ? direct.Port : direct.PlaintextPort, direct.AgentPort),
-            Peers = plan.Nodes.ToDictionary(
-                peer => peer.Name, peer => new LocalPorts(getAddress(peer).Port, getAddress(peer).AgentPort), StringComparer.Ordinal),
+            Peers = plan.Nodes.ToDictionary(peer => peer.Name, peer => GetPorts(peer, getAddress(peer)), StringComparer.Ordinal),
             ConfigurationPath = plan.Decision.IsContainer
                 ? $"{NodeConfiguration.ContainerConfigurationDirectory}/{TopologyDirectory.ConfigurationFile}"
                 : plan.Directory.GetConfigurationPath(node.Name),

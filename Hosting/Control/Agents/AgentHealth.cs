@@ -6,9 +6,10 @@ namespace RedisTopologies.Hosting.Control.Agents;
 
 /// <summary>Combines what the servers of a topology report with what their agents know. This type performs no I/O.</summary>
 /// <param name="agents">The status of each agent that has replied, keyed by its server's endpoint.</param>
-/// <param name="primary">The node that its agent has confirmed as the primary, or null.</param>
-/// <param name="canDemote">Whether an operator has to demote a second primary.</param>
-internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus> agents, RedisEndpoint? primary, bool canDemote)
+/// <param name="primaries">The confirmed primary of each shard that has one.</param>
+/// <param name="topology">The topology.</param>
+internal sealed class AgentHealth(
+    IReadOnlyDictionary<RedisEndpoint, NodeStatus> agents, IReadOnlyList<RedisEndpoint> primaries, RedisTopologyResource topology)
 {
     /// <summary>The end of the problem text of a node that can be demoted.</summary>
     public const string DemoteRemedy = "Run the 'demote' command on it to make it a replica, which discards the writes that only it has";
@@ -16,7 +17,7 @@ internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus>
     /// <summary>The master that an agent gives its server while it knows no primary.</summary>
     private static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
 
-    /// <summary>Returns a description in which only the confirmed primary counts, and which has the agents' problems.</summary>
+    /// <summary>Returns a description in which only the confirmed primaries count, and which has the agents' problems.</summary>
     /// <param name="observed">What the servers have reported.</param>
     /// <param name="wait">The text that says what the topology is waiting for, or null.</param>
     /// <param name="findNode">Returns the endpoint of a node, or null if there is no node with that name.</param>
@@ -32,14 +33,14 @@ internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus>
         }).ToList();
         var general = observed.Problems.Except(observed.Nodes.Select(node => node.Problem).OfType<string>());
         string[] problems = [.. general.Prepend(wait).Concat(nodes.Select(node => node.Problem)).OfType<string>()];
-        var isWritable = primary is { } confirmed && agents.GetValueOrDefault(confirmed)?.Copy is not { IsOpen: false };
+        var isWritable = primaries is [_, ..] && primaries.All(primary => agents.GetValueOrDefault(primary)?.Copy is not { IsOpen: false });
         return observed with
         {
             Health = !isWritable || observed.Health == TopologyHealth.Unhealthy ? TopologyHealth.Unhealthy
                 : problems.Length > 0 ? TopologyHealth.Degraded
                 : TopologyHealth.Healthy,
             Problems = problems,
-            Masters = primary is { } only ? [only] : [],
+            Masters = primaries,
             Nodes = nodes,
         };
     }
@@ -49,8 +50,14 @@ internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus>
         var agent = agents.GetValueOrDefault(node.Endpoint);
         var own = agent is null ? "its agent isn't responding" : agent.Problem?.TrimEnd('.');
         var problem = own is null ? null : $"{node.Endpoint}: {own}";
+        var (primary, canDemote) = (primaries is [var only] ? only : (RedisEndpoint?)null, topology.NeedsOperator);
         return node.Role switch
         {
+            NodeRole.Unknown => node.Problem,
+
+            // The agent of a sentinel or of a Raft node knows less than the observation, which compares all nodes.
+            _ when node.Role == NodeRole.Sentinel || node.Raft is not null => node.Problem ?? problem,
+            NodeRole.Master when topology.PersistsRoles => problem ?? node.Problem,
             NodeRole.Master when node.Endpoint == primary => problem,
             NodeRole.Master when primary is not null && canDemote =>
                 $"{node.Endpoint}: reports that it is the primary, but so does {primary}. {DemoteRemedy}",
@@ -58,9 +65,7 @@ internal sealed class AgentHealth(IReadOnlyDictionary<RedisEndpoint, NodeStatus>
             NodeRole.Master => problem ?? $"{node.Endpoint}: was replaced, so its data is outdated. Start or resume the promoted node",
             NodeRole.Replica when agent?.Copy is { HasDiverged: true } && primary is not null && canDemote =>
                 $"{node.Endpoint}: was a second primary, and may have writes that {primary} lacks. {DemoteRemedy}",
-            NodeRole.Replica => problem ?? node.Problem,
-            NodeRole.Sentinel => node.Problem ?? problem,
-            _ => node.Problem,
+            _ => problem ?? node.Problem,
         };
     }
 }

@@ -54,11 +54,11 @@ internal sealed class AgentMonitor(
         lock (_gate)
         {
             var agents = GetResponding(observed).ToDictionary(agent => getEndpoint(agent.Name));
-            var primary = FindPrimary(observed, agents);
-            var wait = primary is null ? FindWait(observed) : null;
+            var primaries = plan.Resource.PersistsRoles ? observed.Masters : FindPrimary(observed, agents) is { } only ? [only] : [];
+            var wait = primaries.Count < plan.Membership.Masters ? FindWait(observed) : null;
             _waitingSince = wait is null ? null : _waitingSince ?? time.GetTimestamp();
             Wait = _waitingSince is { } since && (plan.Resource.NeedsOperator || time.GetElapsedTime(since) > MinWait) ? wait : null;
-            return new AgentHealth(agents, primary, plan.Resource.NeedsOperator).Apply(
+            return new AgentHealth(agents, primaries, plan.Resource).Apply(
                 observed, Wait?.Describe(plan.Name), node => plan.DataNodes.Any(one => one.Name == node) ? getEndpoint(node) : null);
         }
     }
@@ -78,6 +78,7 @@ internal sealed class AgentMonitor(
     private IEnumerable<NodeStatus> GetResponding(TopologyDescription observed) =>
         plan.Members.Where(node => IsResponding(observed, node.Name)).Select(node => this[node.Name]).OfType<NodeStatus>();
 
+    /// <summary>Returns the primary of a topology whose servers don't agree on one by themselves, or null if it has none.</summary>
     private RedisEndpoint? FindPrimary(TopologyDescription observed, Dictionary<RedisEndpoint, NodeStatus> agents)
     {
         _newest = agents.Values.Where(agent => agent.Copy is { IsOpen: true }).Select(agent => agent.Copy!.Term).Append(_newest)

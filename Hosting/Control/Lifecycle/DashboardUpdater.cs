@@ -38,7 +38,7 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
     public Func<string?, IReadOnlyList<NetworkFault>> GetFaults { get; init; } = _ => [];
 
     /// <summary>Gets the callback that returns what the topology is waiting for, if only a node or an operator can end the wait.</summary>
-    public Func<TopologyDescription, TopologyWait?> GetWait { get; init; } = _ => null;
+    public Func<TopologyWait?> GetWait { get; init; } = () => null;
 
     /// <summary>Sets the endpoints of the nodes, keyed by node name.</summary>
     public void SetEndpoints(Dictionary<string, RedisEndpoint> endpoints)
@@ -149,7 +149,7 @@ internal sealed class DashboardUpdater(TopologyPlan plan, ResourceNotificationSe
         var status = statistics.GetProperties(description.Masters)
             .Where(property => hasKeyCount || property.Key != TopologyStatistics.KeysProperty)
             .Prepend(new(NodeStatus.TopologyProperty, NodeStatus.GetSummary(plan.Resource, description, Names, plan.Membership.IsRetired)));
-        status = WithWait(status, GetWait(description));
+        status = WithWait(status, GetWait());
         var faults = NetworkFault.Describe(GetFaults(null));
         status = faults is null ? status : status.Append(new(NodeStatus.FaultsProperty, faults));
         var resize = plan.Membership.ResizeStatus;

@@ -22,9 +22,6 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     private static readonly TimeSpan PortPollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets or sets a value indicating whether the topology has been formed.</summary>
-    public bool IsFormed { get; set; }
-
     /// <summary>Gets the client for the nodes' agents, or null if they have none.</summary>
     public AgentClient? Agents { get; init; }
 
@@ -46,25 +43,12 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
 
     /// <summary>Returns the relative path and the contents of the file that configures a node's agent, or else its server.</summary>
     /// <exception cref="DistributedApplicationException">A password can't be used in a connection string.</exception>
-    public Task<(string Path, string Text)> BuildFileAsync(IRedisNodeResource node, CancellationToken cancellationToken) =>
-        BuildAsync(node, !plan.DrillServers.Contains(node), cancellationToken);
-
-    private async Task<(string Path, string Text)> BuildAsync(IRedisNodeResource node, bool isClosed, CancellationToken cancellationToken)
+    public async Task<(string Path, string Text)> BuildFileAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
         var configuration = await CreateConfigurationAsync(node, cancellationToken).ConfigureAwait(false);
         if (Agents is not null)
         {
             return new AgentFile(plan, GetAddress, Agents.Secret).Create(node, configuration);
-        }
-
-        if (isClosed && IsFormed && plan.Resource.PromotionSetting is { } setting && NodeSwitch.CanStartClosed(plan.Resource.Settings))
-        {
-            configuration = configuration with { Extra = [.. configuration.Extra, new(setting.Name, setting.Closed)] };
-        }
-
-        if (isClosed)
-        {
-            configuration = configuration with { Extra = [.. configuration.Extra, .. WriteGuard.GetClosingLines(plan, IsFormed)] };
         }
 
         return (TopologyDirectory.ConfigurationFile, plan.DrillServers.Contains(node)
@@ -99,7 +83,7 @@ internal sealed class NodeConfigurator(TopologyPlan plan, ILogger logger, TimePr
     /// <summary>Computes a hash of a node's configuration, routes and TLS files.</summary>
     public async Task<string> FingerprintAsync(IRedisNodeResource node, CancellationToken cancellationToken)
     {
-        var (_, text) = await BuildAsync(node, isClosed: false, cancellationToken).ConfigureAwait(false);
+        var (_, text) = await BuildFileAsync(node, cancellationToken).ConfigureAwait(false);
         text += plan.HasForwarder ? ForwarderRoutes.ForNode(plan, node).ToText() : string.Empty;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + string.Concat(plan.TlsFiles.Values))));
     }

@@ -1,7 +1,6 @@
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Agents;
-using RedisTopologies.Hosting.Control.Telemetry.Failovers;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
@@ -17,6 +16,9 @@ internal sealed partial class TopologyController
     private static readonly TimeSpan FormationInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeAgents? _agents;
+
+    /// <summary>Gets the client for the nodes' agents. Every topology that can be resized has them.</summary>
+    public AgentClient Agents => _agents!.Client;
 
     /// <summary>Waits briefly until the sentinels list exactly the replicas that respond, as their agents make them do.</summary>
     public async Task WaitForSentinelsAsync(CancellationToken cancellationToken)
@@ -61,47 +63,32 @@ internal sealed partial class TopologyController
             var servers = await Observer.Administrator.DescribeAsync(cancellationToken).ConfigureAwait(false);
             var observed = await _agents!.Monitor.InspectAsync(servers).ConfigureAwait(false);
             var isOverdue = _time.GetElapsedTime(start) > FormationTimeout;
-            if (observed.Health == TopologyHealth.Healthy || (isOverdue && observed.Nodes.All(node => node.Role != NodeRole.Unknown)))
+
+            // A Raft group is healthy without the nodes that haven't joined it yet.
+            var silent = _plan.Members.Where(
+                member => !observed.Nodes.Any(node => node.Endpoint == GetEndpoint(member) && node.Role != NodeRole.Unknown)).ToList();
+            if (silent is [] && (observed.Health == TopologyHealth.Healthy || isOverdue))
             {
                 return;
             }
 
             if (isOverdue)
             {
-                throw new RedisAdministrationException($"{observed.ProblemText}.");
+                throw new RedisAdministrationException(
+                    observed.Problems is [] ? $"{silent[0].Name} isn't responding." : $"{observed.ProblemText}.");
             }
 
             await Task.Delay(FormationInterval, _time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Asks a primary to hand over its role before it's stopped, if a replica can take over.</summary>
-    /// <remarks>The agent also does that on the stop signal, but the relay then can't hold the clients' requests.</remarks>
-    private async Task HandOverBeforeStopAsync(string node, CancellationToken cancellationToken)
-    {
-        var observed = await PollAsync(cancellationToken).ConfigureAwait(false);
-        if (observed.Masters is [var primary] && primary == GetEndpoint(node)
-            && _agents!.Monitor.GetReplicas(observed).Any(one => one is { IsStopping: false, Copy: { IsLinked: true, Priority: > 0 } }))
-        {
-            await TryFailOverAsync(primary, successor: null, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private Task<FailoverResult> RequestFailoverAsync(
-        PromotionReason reason, string? node, Func<string?, CancellationToken, Task<FailoverResult>> request, CancellationToken token) =>
-        ChangeMasterAsync<ITopologyAdministrator>(
-            reason, node is null ? null : GetDataNodeEndpoint(node), _ => request(node, token), token);
-
-    private TopologyWait? GetWait(TopologyDescription observed) => _agents is not null ? _agents.Monitor.Wait
-        : _guard.GetAwaitedPrimaries(observed).Select(GetName).ToList() is [_, ..] primaries ? new(primaries)
-        : null;
-
     /// <summary>Logs each wait that only a returning node or an operator can end.</summary>
     private async Task LogWaitsAsync(CancellationToken cancellationToken)
     {
         for (string? logged = null; ;)
         {
-            var wait = GetWait(await Observer.NextAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false));
+            await Observer.NextAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            var wait = _agents?.Monitor.Wait;
             var text = wait?.Describe(_plan.Name);
             if (text != logged && wait is { HasCurrentReplica: true })
             {

@@ -14,8 +14,6 @@ internal sealed partial class TopologyController
     /// <summary>Gets the relay on the announced ports, or null if the topology has none.</summary>
     public FaultRelay? FaultRelay => _faultRelay;
 
-    public RepairSuspension RepairSuspension { get; } = new();
-
     /// <summary>
     /// Shows in the dashboard whether a node is paused. This can't be detected by polling, because a paused node looks like a busy one.
     /// </summary>

@@ -45,8 +45,12 @@ internal sealed partial class TopologyController
     {
         if (!_plan.DrillServers.Contains(node))
         {
-            _plan.Membership.Join(node.Name);
-            await ReplaceIfDataIsLostAsync(node, cancellationToken).ConfigureAwait(false);
+            // Send the new shape to the other agents first, because they remove any node that joins from outside the shape.
+            if (_plan.Membership.Join(node.Name) && Description is not null)
+            {
+                await PollAsync(cancellationToken).ConfigureAwait(false);
+            }
+
             await PrepareNetworkAsync(node, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -19,25 +19,6 @@ internal sealed partial class TopologyController
 
     private static bool IsPartition(NetworkFault fault) => fault is NetworkFault.Partition or NetworkFault.OneWayCut { To: null };
 
-    /// <summary>Stops a node. A Raft leader transfers its leadership when it stops, which is recorded as a planned failover.</summary>
-    private async Task<ExecuteCommandResult> StopUnguardedAsync(IRedisNodeResource node, Func<Task<ExecuteCommandResult>> stop)
-    {
-        var isLeader = _plan.Resource.VotesOnMembership
-            && Description is { Replicas.Count: > 0, Masters: [var leader] } && leader == GetEndpoint(node);
-        var request = isLeader ? Telemetry.Failovers.BeginRequest(PromotionReason.Planned, replica: null) : null;
-        try
-        {
-            return await stop().ConfigureAwait(false);
-        }
-        finally
-        {
-            if (request is not null)
-            {
-                Telemetry.Failovers.EndRequest(request, promoted: null, isLossless: true);
-            }
-        }
-    }
-
     private void RecordPartition(NetworkFault fault)
     {
         foreach (var node in IsPartition(fault) ? fault.Nodes : [])
@@ -69,7 +50,7 @@ internal sealed partial class TopologyController
         }
         catch (Exception failure)
         {
-            // A listener or a logger must not fail the poll, on which failovers and repairs depend.
+            // A listener or a logger must not fail the poll, on which the health checks and the relay depend.
             HostingLog.TelemetryNotSent(_logger, _plan.Name, failure.Message);
         }
     }

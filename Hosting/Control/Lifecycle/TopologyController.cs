@@ -15,13 +15,8 @@ using RedisTopologies.Hosting.Planning.LocalMachine;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
-/// <summary>
-/// Manages the lifecycle of a topology: waits for its nodes to start, forms the topology, and monitors it until the AppHost exits.
-/// </summary>
-/// <remarks>
-/// A single task runs these phases in order, so formation and repair never overlap. A starting node only queries the other nodes, which is
-/// safe at any time.
-/// </remarks>
+/// <summary>Manages the lifecycle of a topology: waits until its nodes have formed it, and monitors it until the AppHost exits.</summary>
+/// <remarks>The nodes' agents decide on all roles. The controller only starts and observes the nodes, and sends them requests.</remarks>
 internal sealed partial class TopologyController : IAsyncDisposable
 {
     /// <summary>The polling interval while waiting for a topology state.</summary>
@@ -56,14 +51,14 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _logger = Telemetry.Logger;
         var origins = services.Provider.GetRequiredService<RelayOrigins>();
         _faultRelay = plan.Faults.HasRelay ? new FaultRelay(plan, services.Notifications, origins, _time) : null;
-        Faults = new FaultInjector(plan, _faultRelay, RepairSuspension, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger)
+        Faults = new FaultInjector(plan, _faultRelay, services.Leases, ThrowIfBypassedAsync, ShowFaultsAsync, _logger)
         {
             Injected = RecordPartition,
         };
         _dashboard = new DashboardUpdater(plan, services.Notifications, _time)
         {
             GetFaults = Faults.GetFaults,
-            GetWait = GetWait,
+            GetWait = () => _agents?.Monitor.Wait,
         };
         _state = new StateRecorder(plan, _logger);
         _configurator = new NodeConfigurator(plan, _logger, _time) { Agents = plan.Resource.HasLocalAgents ? new(plan, _time) : null };
@@ -73,13 +68,14 @@ internal sealed partial class TopologyController : IAsyncDisposable
             MasterQuery = plan.Resource.MasterQuery,
             Published = RecordSample,
         };
-        _guard = new PromotionGuard(plan, Observer, SendEventuallyAsync);
-        _writeGuard = new WriteGuard(plan, Observer);
-        _agents = _configurator.Agents is { } client ? ConnectAgents(client) : null;
-        Observer.Inspect = _agents is null ? InspectAsync : _agents.Monitor.InspectAsync;
+        if (_configurator.Agents is { } client)
+        {
+            _agents = ConnectAgents(client);
+            Observer.Inspect = _agents.Monitor.InspectAsync;
+        }
+
         _watcher = new TopologyWatcher(plan, Observer, _dashboard, _state, services.Notifications, _logger, _time)
         {
-            RepairSuspension = RepairSuspension,
             GetLastFailover = () => Telemetry.Failovers.LastDescription,
         };
         _relay = plan.RelayPort is null
@@ -126,7 +122,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _relay?.Dispose();
         _faultRelay?.Dispose();
         _watcher.Dispose();
-        _stopLock.Dispose();
         await Telemetry.DisposeAsync().ConfigureAwait(false);
         await Observer.DisposeAsync().ConfigureAwait(false);
         if (_agents is not null)
@@ -134,7 +129,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
             await _agents.Client.DisposeAsync().ConfigureAwait(false);
         }
 
-        _guard.Dispose();
         TemporaryVolumes.RemoveMarked(_plan.Resource.TemporaryPath);
         foreach (var directory in Directories)
         {
@@ -193,7 +187,7 @@ internal sealed partial class TopologyController : IAsyncDisposable
         }
 
         _dashboard.SetEndpoints(_plan.Nodes.ToDictionary(node => node.Name, GetEndpoint, StringComparer.Ordinal));
-        if (_agents is not null)
+        if (_agents is not null && !_plan.Resource.PersistsRoles)
         {
             _state.EarlierRoles = await EarlierRoles.ReadAsync(_plan, _specifications, GetName, cancellationToken).ConfigureAwait(false);
         }
@@ -215,7 +209,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         {
             await ShowWaitAsync("waiting for the nodes").ConfigureAwait(false);
             await eventing.PublishAsync(new BeforeResourceStartedEvent(_plan.Resource, services), cancellationToken).ConfigureAwait(false);
-            await VolumeCheck.RunAsync(_plan, ShowWaitAsync, _time, cancellationToken).ConfigureAwait(false);
             if (_agents is not null && _plan.Decision.IsContainer)
             {
                 await ShowWaitAsync($"copying the .NET runtime from {_plan.Resource.GetRuntimeImage()}").ConfigureAwait(false);
@@ -236,8 +229,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         var restarts = new PersistentRestarts(_plan, _configurator, _services);
         var forming = await new TopologyFormation(_plan, _dashboard, _services.Notifications, restarts, _logger, _time)
             .RunAsync(_agents is null ? Form : WaitForAgentsAsync, cancellationToken).ConfigureAwait(false);
-        _configurator.IsFormed = true;
-        await WaitUntilSavedAsync(_specifications.GetDataNodes().Select(node => node.Endpoint), cancellationToken).ConfigureAwait(false);
         return [new("starting the nodes", start, forming), new("assigning the roles and synchronizing", forming, _time.GetUtcNow())];
 
         Task Form(CancellationToken attempt) => Observer.Administrator.FormAsync(attempt);
@@ -248,7 +239,6 @@ internal sealed partial class TopologyController : IAsyncDisposable
         _dashboard.Stopped = stopped => initialized.Eventing
             .PublishAsync(new ResourceStoppedEvent(_plan.Resource, initialized.Services, stopped), NotBlocking, cancellationToken);
         return Task.WhenAll(
-            WatchMissingPrimariesAsync(cancellationToken),
             LogWaitsAsync(cancellationToken),
             _watcher.RunAsync(cancellationToken),
             Telemetry.RunAsync(Observer, GetName, formation, cancellationToken));

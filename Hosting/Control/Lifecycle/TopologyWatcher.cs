@@ -3,12 +3,11 @@ using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Observation;
 using RedisTopologies.Hosting.Control.Status;
-using RedisTopologies.Hosting.Network.Faults;
 using RedisTopologies.Hosting.Planning;
 
 namespace RedisTopologies.Hosting.Control.Lifecycle;
 
-/// <summary>Polls a formed topology every second, publishes and logs its state, and repairs it if it doesn't recover on its own.</summary>
+/// <summary>Polls a formed topology every second, and publishes and logs its state.</summary>
 internal sealed class TopologyWatcher(
     TopologyPlan plan,
     TopologyObserver observer,
@@ -21,66 +20,47 @@ internal sealed class TopologyWatcher(
     /// <summary>The polling interval. It is short enough for a failover to be detected within a second or two.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Serializes changes to the topology, such as failovers and repairs.</summary>
+    /// <summary>Serializes the requests that change the roles.</summary>
     private readonly SemaphoreSlim _changeLock = new(1, 1);
 
     /// <summary>
     /// Serializes saving, logging and publishing observations, so that an older observation never overwrites a newer one.
     /// </summary>
     private readonly SemaphoreSlim _publishLock = new(1, 1);
-    private readonly RepairSchedule _repairs = new(plan.Resource, time);
     private readonly HealthChangeTracker _healthChanges = new();
     private string? _lastPollError;
-    private string? _lastRepairError;
-
-    public RepairSuspension RepairSuspension { get; init; } = new();
 
     /// <summary>Gets the callback that describes the last failover, or returns null if there has been none.</summary>
     public Func<string?> GetLastFailover { get; init; } = () => null;
 
     /// <summary>Monitors the topology until the token is canceled.</summary>
-    /// <remarks>Polling continues during a failover or repair.</remarks>
+    /// <remarks>Polling continues during a failover.</remarks>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
-        var repair = Task.CompletedTask;
-        try
+        do
         {
-            do
+            try
             {
-                try
-                {
-                    await ObserveAsync(cancellationToken).ConfigureAwait(false);
-                    if (await _changeLock.WaitAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false))
-                    {
-                        repair = RepairIfDueAsync(cancellationToken);
-                    }
-
-                    _lastPollError = null;
-                }
-                catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-                {
-                    LogFailure(failure);
-                }
+                await ObserveAsync(cancellationToken).ConfigureAwait(false);
+                _lastPollError = null;
             }
-            while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                LogFailure(failure);
+            }
         }
-        finally
-        {
-            await repair.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Changes the topology and publishes the result. No other change to the topology runs concurrently.</summary>
-    /// <typeparam name="TAdministrator">The interface that the change needs. The topology's administrator must implement it.</typeparam>
+    /// <summary>Changes the roles and publishes the result. No other change runs concurrently.</summary>
     /// <exception cref="RedisException">The change failed.</exception>
-    public async Task ChangeAsync<TAdministrator>(Func<TAdministrator, Task> change, CancellationToken cancellationToken)
+    public async Task ChangeAsync(Func<Task> change, CancellationToken cancellationToken)
     {
         await _changeLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            observer.UpdateDataNodes();
-            await change((TAdministrator)observer.Administrator).ConfigureAwait(false);
+            await change().ConfigureAwait(false);
             await ObserveAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -142,62 +122,8 @@ internal sealed class TopologyWatcher(
                 HostingLog.Unhealthy(logger, plan.Name, now.ProblemText);
                 break;
             case TopologyEvent.Recovered:
-                _lastRepairError = null;
                 HostingLog.Healthy(logger, plan.Name);
                 break;
-        }
-    }
-
-    /// <summary>Repairs the topology if a repair is due, and then releases the change lock that the caller acquired.</summary>
-    private async Task RepairIfDueAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (RepairSuspension.Token.IsCancellationRequested)
-            {
-                _repairs.Restart();
-            }
-            else if (_repairs.IsDue(observer.Description!))
-            {
-                await RepairAsync(cancellationToken).ConfigureAwait(false);
-            }
-        }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            LogFailure(failure);
-        }
-        finally
-        {
-            _changeLock.Release();
-        }
-    }
-
-    /// <summary>Forms the topology again, for example after a node restarted without data or as a replica of a former master.</summary>
-    private async Task RepairAsync(CancellationToken cancellationToken)
-    {
-        var suspended = RepairSuspension.Token;
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, suspended);
-        timeout.CancelAfter(RepairSchedule.RepairTimeout);
-        try
-        {
-            await observer.Administrator.FormAsync(timeout.Token).ConfigureAwait(false);
-            await ObserveAsync(cancellationToken).ConfigureAwait(false);
-            if (observer.Description!.Health == TopologyHealth.Healthy)
-            {
-                HostingLog.Repaired(logger, plan.Name);
-            }
-        }
-        catch (RedisException exception)
-        {
-            LogRepairFailure(NodeStatus.ReplaceAddresses(exception.Message, dashboard.Names));
-        }
-        catch (OperationCanceledException) when (suspended.IsCancellationRequested)
-        {
-            // A fault was injected. The repair starts over after the fault has ended.
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            LogRepairFailure($"it timed out after {RepairSchedule.RepairTimeout.TotalSeconds} s");
         }
     }
 
@@ -212,18 +138,5 @@ internal sealed class TopologyWatcher(
         }
 
         _lastPollError = failure.Message;
-    }
-
-    /// <summary>
-    /// Logs why a repair failed, unless the reason is unchanged. Repairs are retried every few seconds and usually fail for the same
-    /// reason.
-    /// </summary>
-    private void LogRepairFailure(string reason)
-    {
-        if (reason != _lastRepairError)
-        {
-            _lastRepairError = reason;
-            HostingLog.NotRepaired(logger, plan.Name, reason);
-        }
     }
 }

@@ -23,9 +23,9 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         ? throw new DistributedApplicationException($"A replica can't be added to {plan.Name} because {error}.")
         : new(TakeSpares(1), [], Shards: null);
 
-    public PendingResize AddShard() => new(TakeSpares(1 + plan.Resource.AsyncReplicasPerMaster), [], Shards + 1);
+    public PendingResize AddShard() => MoveSlots(TakeSpares(1 + plan.Resource.AsyncReplicasPerMaster), [], Shards + 1);
 
-    public PendingResize Rebalance() => new([], [], Shards);
+    public PendingResize Rebalance() => MoveSlots([], [], Shards);
 
     /// <summary>Removes the shard that a node belongs to or, by default, the shard whose nodes have the highest numbers.</summary>
     public PendingResize RemoveShard(string? node)
@@ -41,7 +41,7 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
             ? _members.Select(GetMaster).OfType<RedisEndpoint>().Distinct().Last()
             : GetMaster(Require(node)) ?? throw new DistributedApplicationException(
                 $"The shard of {node} is unknown because the node isn't responding or has no slots. Name another node of the shard.");
-        return new([], GetShard(master), Shards - 1);
+        return MoveSlots([], GetShard(master), Shards - 1);
     }
 
     /// <summary>Removes a node or, by default, a node that is down or the last replica of the largest shard.</summary>
@@ -60,6 +60,14 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
     /// <summary>Returns the synchronized replica that should replace a master that is leaving, or null if there is none.</summary>
     public string? FindSuccessor(string master, IReadOnlyList<string> leaving) =>
         GetShard(getEndpoint(master)).Except(leaving).FirstOrDefault(node => Describe(node) is { Role: NodeRole.Replica, Problem: null });
+
+    private PendingResize MoveSlots(string[] joining, string[] leaving, int shards) => DescribeDownNode() is { } error
+        ? throw new DistributedApplicationException($"The slots of {plan.Name} can't be moved because {error}.")
+        : new(joining, leaving, shards);
+
+    private string? DescribeDownNode() => Array.Find(_members, node => Describe(node)?.Role == NodeRole.Unknown) is { } down
+        ? $"{down} isn't responding. Start it{(observed.OpenSlots is [] ? ", or remove it with 'remove-replica'" : null)}"
+        : null;
 
     private NodeDescription? Describe(string node) => observed.Nodes.FirstOrDefault(one => one.Endpoint == getEndpoint(node));
 
@@ -83,9 +91,7 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
     private string? GetAdditionError() =>
         plan.Shape.Masters == 1 ? null
         : plan.Resource.AsyncReplicasPerMaster == 0 ? "its shards are declared without replicas. Raise replicasPerMaster instead"
-        : Array.Find(_members, node => Describe(node)?.Role == NodeRole.Unknown) is { } down
-            ? $"{down} isn't responding. Start it, or remove it with 'remove-replica'"
-        : null;
+        : DescribeDownNode();
 
     private string? GetRemovalError(string node)
     {
@@ -102,6 +108,12 @@ internal sealed class ResizeRules(TopologyPlan plan, TopologyDescription observe
         if (GetMaster(node) is not { } master)
         {
             return null;
+        }
+
+        if (plan.Resource.VotesOnMembership
+            && Array.Find(_members, one => one != node && Describe(one) is not { Problem: null }) is { } other)
+        {
+            return $"{other} isn't healthy. Start, heal, or remove it first";
         }
 
         // One of the remaining nodes is, or becomes, the master.

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Control.Lifecycle;
@@ -9,12 +8,13 @@ using RedisTopologies.Hosting.Planning.Files;
 
 namespace RedisTopologies.Hosting.Control.Resizing;
 
-/// <summary>Makes one attempt at a resize. Every step checks the current state first, so a failed attempt can be repeated.</summary>
+/// <summary>Starts and stops the nodes of a resize, and waits for the agents to apply it. A failed attempt can be repeated.</summary>
 internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, TopologyController controller, AppHostServices services)
-    : IProgress<ReshardProgress>
 {
     /// <summary>The time that new nodes have to respond or to copy the data before the attempt is reported as failed.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan ForgetTimeout = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -32,9 +32,10 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
 
     /// <summary>The roles at the previous check for failovers, including the failovers that the resize itself has started since.</summary>
     private TopologyDescription? _expected;
+    private SlotMoveWatcher? _moves;
 
     /// <summary>Gets the failovers, evictions, and other events in all attempts that the result has to mention.</summary>
-    public IReadOnlyList<string> Warnings => [.. _warnings.Distinct(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Warnings => [.. _warnings.Union(_moves?.Warnings ?? [], StringComparer.Ordinal)];
 
     /// <summary>Gets or sets the trace in which each step is recorded as a span.</summary>
     public OperationTrace? Trace { get; set; }
@@ -47,33 +48,31 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _expected ??= await controller.PollAsync(cancellationToken).ConfigureAwait(false);
+
+        // Send the request before the new nodes start, or the agents would make them replicas of the existing shards.
+        _moves ??= resize.Shards is null ? null : new(controller.Agents, resize, _time);
         await StartNodesAsync(cancellationToken).ConfigureAwait(false);
-        if (resize.Shards is { } shards)
+        if (_moves is not null)
         {
-            await DetectFailoversAsync(cancellationToken).ConfigureAwait(false);
-            await ReshardAsync(shards, cancellationToken).ConfigureAwait(false);
+            await MoveSlotsAsync(_moves, cancellationToken).ConfigureAwait(false);
         }
         else
         {
             await SynchronizeAsync(cancellationToken).ConfigureAwait(false);
-            await DetectFailoversAsync(cancellationToken).ConfigureAwait(false);
+            DetectFailovers(await controller.PollAsync(cancellationToken).ConfigureAwait(false));
             await ReplaceMastersAsync(cancellationToken).ConfigureAwait(false);
+            await WaitForVoteAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await RemoveNodesAsync(cancellationToken).ConfigureAwait(false);
-        await DetectFailoversAsync(CancellationToken.None).ConfigureAwait(false);
+        await RemoveNodesAsync().ConfigureAwait(false);
+        DetectFailovers(await controller.PollAsync(CancellationToken.None).ConfigureAwait(false));
     }
 
-    public void Report(ReshardProgress value)
+    /// <summary>Makes the agents return to the topology's current members, and waits until no slot is moving.</summary>
+    public Task WithdrawRequestAsync()
     {
-        foreach (var warning in value.Warnings.Select(controller.ReplaceAddresses).Except(_warnings, StringComparer.Ordinal))
-        {
-            _warnings.Enqueue(warning);
-        }
-
-        _membership.ResizeStep = controller.ReplaceAddresses(value.Step) + (value.TotalSlots > 0
-            ? string.Create(CultureInfo.InvariantCulture, $" ({value.MovedSlots:N0} of {value.TotalSlots:N0} slots moved)")
-            : null);
+        controller.Agents.Request(resize: null);
+        return _moves?.WaitUntilStoppedAsync() ?? Task.CompletedTask;
     }
 
     /// <summary>Stops the nodes that have been removed.</summary>
@@ -93,14 +92,13 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     }
 
     /// <summary>Records the unplanned failovers since the previous check. A Raft group loses nothing when its leader changes.</summary>
-    private async Task DetectFailoversAsync(CancellationToken cancellationToken)
+    private void DetectFailovers(TopologyDescription observed)
     {
-        var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
-
         // A node that didn't respond to the previous check may have been a master all along.
-        var promoted = plan.Resource.VotesOnMembership || _expected is not { Masters: [_, ..] } ? [] : observed.Masters
-            .Except(_expected.Masters)
-            .Except(_expected.Nodes.Where(node => node.Role == NodeRole.Unknown).Select(node => node.Endpoint));
+        var promoted = plan.Resource.VotesOnMembership || _expected is not { Masters: [_, ..] } ? [] : _expected.Nodes
+            .Where(node => node.Role != NodeRole.Unknown && (_moves is null || !IsPlannedPromotion(node, observed)))
+            .Select(node => node.Endpoint)
+            .Intersect(observed.Masters.Except(_expected.Masters));
         foreach (var master in promoted)
         {
             _warnings.Enqueue($"{controller.GetName(master)} took over in a failover during the resize. Recent writes may be lost.");
@@ -109,25 +107,40 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         _expected = observed.Masters.Count > 0 ? observed : _expected;
     }
 
-    private async Task RemoveNodesAsync(CancellationToken cancellationToken)
+    /// <summary>Returns whether the agents would promote a cluster node, for a new shard or in place of a primary that leaves.</summary>
+    private bool IsPlannedPromotion(NodeDescription before, TopologyDescription observed) =>
+        before.MasterEndpoint is not { } former || observed.Masters.Contains(former)
+        || (_leaving.Contains(controller.GetName(former)) && !_leaving.Contains(controller.GetName(before.Endpoint)));
+
+    /// <summary>Removes and stops the leaving nodes. This can't be canceled, because removed nodes must not keep running.</summary>
+    private async Task RemoveNodesAsync()
     {
         foreach (var node in Leaving)
         {
-            await RemoveAsync(node, cancellationToken).ConfigureAwait(false);
+            BeginStep($"removing {node.Name}");
+            _membership.Leave(node.Name);
+            await controller.PollAsync(CancellationToken.None).ConfigureAwait(false);
+            await controller.PublishAsync().ConfigureAwait(false);
+            await controller.Faults.HealAsync(node.Name).ConfigureAwait(false);
+            await controller.ClearFaultsAsync(node).ConfigureAwait(false);
         }
 
-        // Removed nodes must not keep running or stay in the other nodes' lists, so these steps can't be canceled.
         await StopNodesAsync().ConfigureAwait(false);
         BeginStep("updating the node lists");
-        await RefreshMembershipAsync(CancellationToken.None).ConfigureAwait(false);
+        await controller.WaitForSentinelsAsync(CancellationToken.None).ConfigureAwait(false);
+        await (plan.Shape.Masters > 1 && _leaving is [_, ..] ? WaitUntilForgottenAsync() : Task.CompletedTask).ConfigureAwait(false);
     }
 
-    /// <summary>Updates the nodes' lists of each other. Agents do that by themselves.</summary>
-    private Task RefreshMembershipAsync(CancellationToken cancellationToken) => controller.ChangeAsync<IResizableAdministrator>(
-        administrator => plan.Resource.HasLocalAgents
-            ? controller.WaitForSentinelsAsync(cancellationToken)
-            : administrator.RefreshMembershipAsync(cancellationToken),
-        cancellationToken);
+    /// <summary>Waits briefly until a cluster has forgotten the removed nodes. It does that only while all members are running.</summary>
+    private async Task WaitUntilForgottenAsync()
+    {
+        var start = _time.GetTimestamp();
+        while (_time.GetElapsedTime(start) < ForgetTimeout && controller.Description!.Nodes.All(node => node.Role != NodeRole.Unknown)
+            && await controller.Agents.AskAsync(controller.Agents.Coordinator).ConfigureAwait(false) is not { Resize.IsSuccess: true })
+        {
+            await Task.Delay(PollInterval, _time).ConfigureAwait(false);
+        }
+    }
 
     private async Task StartNodesAsync(CancellationToken cancellationToken)
     {
@@ -148,18 +161,12 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
             .ConfigureAwait(false);
     }
 
-    private async Task ReshardAsync(int shards, CancellationToken cancellationToken)
+    private async Task MoveSlotsAsync(SlotMoveWatcher moves, CancellationToken cancellationToken)
     {
-        RedisEndpoint[] leaving = [.. Leaving.Select(node => controller.GetEndpoint(node.Name))];
-
-        // Resharding creates masters, and reports the failovers that happen meanwhile.
-        _expected = null;
         BeginStep("moving slots");
         try
         {
-            await controller.ChangeAsync<IClusterAdministrator>(
-                administrator => administrator.ReshardAsync(shards, leaving, this, cancellationToken),
-                cancellationToken).ConfigureAwait(false);
+            await moves.WaitAsync(Report, cancellationToken).ConfigureAwait(false);
         }
         catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
         {
@@ -169,15 +176,20 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
                 && !resize.Joining.Select(controller.GetEndpoint).Intersect(observed.Masters).Any())
             {
                 _leaving = resize.Joining;
-                await RemoveNodesAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                controller.Agents.Request(new([], _leaving, Shards: null));
+                await RemoveNodesAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             throw;
         }
 
-        _membership.Masters = shards;
-        _expected = await controller.PollAsync(CancellationToken.None).ConfigureAwait(false);
-        await (leaving.Length > 0 ? WaitForClientsAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+        await (Leaving is [] ? Task.CompletedTask : WaitForClientsAsync(cancellationToken)).ConfigureAwait(false);
+
+        void Report(string step)
+        {
+            _membership.ResizeStep = controller.ReplaceAddresses(step);
+            DetectFailovers(controller.Description!);
+        }
     }
 
     /// <summary>Waits until the new nodes have a copy of the data.</summary>
@@ -188,22 +200,18 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
             return;
         }
 
-        // A node that persists its role starts without one. Other nodes start as replicas.
         BeginStep($"copying the data to {string.Join(", ", resize.Joining)}");
-        await (plan.Resource.PersistsRoles
-            ? controller.ChangeAsync<ITopologyAdministrator>(administrator => administrator.FormAsync(cancellationToken), cancellationToken)
-            : Task.CompletedTask).ConfigureAwait(false);
         await WaitForNodesAsync(resize.Joining, node => node is { Role: not NodeRole.Unknown, Problem: null }, cancellationToken)
             .ConfigureAwait(false);
 
         // Sentinels can promote a new replica only after they have discovered it.
-        await RefreshMembershipAsync(cancellationToken).ConfigureAwait(false);
+        await controller.WaitForSentinelsAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Fails over each master that is leaving. A Raft group transfers leadership as part of the removal instead.</summary>
+    /// <summary>Fails over each master that is leaving.</summary>
     private async Task ReplaceMastersAsync(CancellationToken cancellationToken)
     {
-        foreach (var node in plan.Resource.VotesOnMembership ? [] : Leaving)
+        foreach (var node in Leaving)
         {
             var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
             if (observed.Health == TopologyHealth.Unhealthy)
@@ -223,12 +231,23 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
     }
 
-    private async Task RemoveAsync(IRedisNodeResource node, CancellationToken cancellationToken)
+    /// <summary>Waits until a Raft group has removed the leaving nodes. It can need their votes for that.</summary>
+    private async Task WaitForVoteAsync(CancellationToken cancellationToken)
     {
-        BeginStep($"removing {node.Name}");
-        await controller.RemoveMemberAsync(node.Name, cancellationToken).ConfigureAwait(false);
-        await controller.Faults.HealAsync(node.Name).ConfigureAwait(false);
-        await controller.ClearFaultsAsync(node).ConfigureAwait(false);
+        if (plan.Resource.VotesOnMembership && Leaving is [_, ..] nodes)
+        {
+            BeginStep($"removing {string.Join(", ", nodes.Select(node => node.Name))} from the group");
+            controller.Agents.Request(resize);
+
+            // A partitioned node would keep running, because it wouldn't learn of its removal.
+            await Task.WhenAll(nodes.Select(node => controller.Faults.HealAsync(node.Name))).ConfigureAwait(false);
+            bool IsRemoved(TopologyDescription now) => now.Nodes.All(node => !_leaving.Contains(controller.GetName(node.Endpoint)));
+            if (!await controller.WaitForStateAsync(IsRemoved, JoinTimeout, cancellationToken).ConfigureAwait(false))
+            {
+                throw new RedisAdministrationException(
+                    $"The group hasn't removed {nodes[0].Name} after {JoinTimeout.TotalSeconds} s: {controller.Description!.ProblemText}");
+            }
+        }
     }
 
     private Task WaitForClientsAsync(CancellationToken cancellationToken)

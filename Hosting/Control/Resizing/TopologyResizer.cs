@@ -9,7 +9,7 @@ namespace RedisTopologies.Hosting.Control.Resizing;
 /// <summary>Runs one resize of a topology at a time, and retries it in the background until it finishes or is canceled.</summary>
 internal sealed class TopologyResizer(TopologyPlan plan, TopologyController controller, AppHostServices services) : IAsyncDisposable
 {
-    /// <summary>The delay between attempts. It lets an automatic repair or a failover command run in between.</summary>
+    /// <summary>The delay between attempts.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly CancellationToken _stopping = services.Lifetime.ApplicationStopping;
@@ -44,13 +44,6 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
         try
         {
             var resize = choose(await GetRulesAsync(cancellationToken).ConfigureAwait(false));
-            if (resize is { Shards: { } shards, Joining: [] })
-            {
-                RedisEndpoint[] leaving = [.. resize.Leaving.Select(controller.GetEndpoint)];
-                await controller.ChangeAsync<IClusterAdministrator>(
-                    administrator => administrator.ValidateReshardAsync(shards, leaving, cancellationToken),
-                    cancellationToken).ConfigureAwait(false);
-            }
 
             // Removing a replica is a single step. If that is refused, nothing has changed, so there's nothing to continue.
             Membership.Resize = resize;
@@ -176,6 +169,7 @@ internal sealed class TopologyResizer(TopologyPlan plan, TopologyController cont
 
     private async Task FinishAsync(ResizeRun run)
     {
+        await run.WithdrawRequestAsync().ConfigureAwait(false);
         foreach (var warning in run.Warnings)
         {
             HostingLog.ResizeWarning(controller.Logger, plan.Name, warning);

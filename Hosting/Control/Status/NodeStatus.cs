@@ -129,8 +129,8 @@ internal static partial class NodeStatus
         : topology.GetRoleText(node);
 
     /// <summary>
-    /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, so it needs no
-    /// repair and dependent apps can start.
+    /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, and dependent
+    /// apps must be able to start.
     /// </summary>
     /// <remarks>After a restart, it takes a moment until one of the nodes follows an address outside the topology again.</remarks>
     public static TopologyDescription AsRetired(TopologyDescription observed) =>

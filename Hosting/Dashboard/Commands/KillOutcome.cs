@@ -27,9 +27,7 @@ internal static class KillOutcome
     {
         _ when !hasReplicas => "its data is unavailable, because no replica can take over",
         { VotesOnMembership: true } => "the other nodes elect a new primary within seconds if a majority is still running",
-        { DeclaredShape.Sentinels: > 0 } => "the other nodes notice at once and promote a synchronized replica",
-        { FailureDetectionTime: { } wait } =>
-            $"the other primaries notice after {Format(wait)} and promote a synchronized replica of its shard",
+        { FailureDetectionTime: not null } => "the other nodes notice at once and promote a synchronized replica",
         { Settings.AvailabilityAfter: { } wait } => $"writes fail until a replica takes over after {Format(wait)}",
         _ => $"writes fail until it's back or you run Fail over on {topology.Name}. No replica is promoted automatically",
     };

@@ -13,6 +13,9 @@ namespace RedisTopologies.Hosting.Dashboard.LivePage;
 internal sealed class TemporaryMinReplicas(
     IReadOnlyList<string> nodes, TopologyController controller, ResourceNotificationService notifications)
 {
+    /// <summary>The value of <c>min-replicas-to-write</c> with which an agent keeps its server from accepting writes.</summary>
+    private const string ClosedValue = "1000";
+
     /// <summary>The timeout for each command. It allows for a busy machine.</summary>
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
@@ -94,9 +97,11 @@ internal sealed class TemporaryMinReplicas(
     /// <summary>Restores a setting, unless the node has restarted and must reject writes until its role is confirmed.</summary>
     private async Task<NodeReply> RestoreUnlessClosedAsync(NodeSetting setting)
     {
-        var state = await controller.QueryAsync(setting.Node, WriteGuard.StateQuery, NodeTimeout, CancellationToken.None)
-            .ConfigureAwait(false);
-        return state.Reply is { } reply && !WriteGuard.IsClosed(reply) ? await SetAsync(setting).ConfigureAwait(false) : state;
+        var query = RedisCommand.Create("CONFIG", "GET", MinReplicas.ReplicasSetting);
+        var state = await controller.QueryAsync(setting.Node, query, NodeTimeout, CancellationToken.None).ConfigureAwait(false);
+        return state.Reply is { } reply && ReplyFields.ParseMap(reply).GetValueOrDefault(MinReplicas.ReplicasSetting) != ClosedValue
+            ? await SetAsync(setting).ConfigureAwait(false)
+            : state;
     }
 
     private bool HasExited(string node) =>

@@ -22,21 +22,18 @@ internal sealed class PrimaryCrash() : Scenario(
         var open = await context.ConnectAsync(shard.Primary).ConfigureAwait(false);
         var crash = new RunningFault(topology, Fault.KillPrimary().Definition, new(shard.Primary, shard));
         Proof proof;
-        using (topology.Controller.RepairSuspension.Suspend())
+        try
         {
-            try
-            {
-                await crash.StartAsync(onEffect: null, waitForWrite: null, context.Token).ConfigureAwait(false);
-                await context.DelayAsync(context.Options.OutageDuration).ConfigureAwait(false);
-                var successor = context.Servers.Primaries.Intersect(shard.Replicas).FirstOrDefault();
-                proof = new(
-                    await open.WasClosedAsync().ConfigureAwait(false),
-                    $"The connection to {shard.Primary} was closed, and {successor ?? "no replica"} took over.");
-            }
-            finally
-            {
-                await crash.EndAsync().ConfigureAwait(false);
-            }
+            await crash.StartAsync(onEffect: null, waitForWrite: null, context.Token).ConfigureAwait(false);
+            await context.DelayAsync(context.Options.OutageDuration).ConfigureAwait(false);
+            var successor = context.Servers.Primaries.Intersect(shard.Replicas).FirstOrDefault();
+            proof = new(
+                await open.WasClosedAsync().ConfigureAwait(false),
+                $"The connection to {shard.Primary} was closed, and {successor ?? "no replica"} took over.");
+        }
+        finally
+        {
+            await crash.EndAsync().ConfigureAwait(false);
         }
 
         return await topology.WaitUntilHealthyAsync(TimeSpan.Zero, RejoinTimeout, context.Token).ConfigureAwait(false)

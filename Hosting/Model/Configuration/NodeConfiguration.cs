@@ -39,6 +39,13 @@ internal sealed record NodeConfiguration
 
     public required string? Password { get; init; }
 
+    /// <summary>Gets a value indicating whether the server requires a password, even if its agent adds that to the file.</summary>
+    public bool HasPassword
+    {
+        get => field || Password is not null;
+        init;
+    }
+
     public IReadOnlyList<NodeUser> Users { get; init; } = [];
 
     /// <summary>Gets the ACL rules that are appended to each user's rules so that clients can connect and discover nodes.</summary>

@@ -7,7 +7,6 @@ namespace RedisTopologies.Hosting.Network.Faults;
 /// <summary>Injects and heals the network faults of one topology. Commands, the live page and the test kit all use this class.</summary>
 /// <param name="plan">The plan of the topology.</param>
 /// <param name="relay">The topology's fault relay, or null if it has none.</param>
-/// <param name="repairs">The switch that keeps the watcher from repairing the topology during a fault.</param>
 /// <param name="leases">The operations that are running.</param>
 /// <param name="verify">Throws if a fault would miss a link that it should affect.</param>
 /// <param name="publish">Shows the active faults in the dashboard.</param>
@@ -16,7 +15,6 @@ namespace RedisTopologies.Hosting.Network.Faults;
 internal sealed class FaultInjector(
     TopologyPlan plan,
     FaultRelay? relay,
-    RepairSuspension repairs,
     OperationLeases leases,
     Func<NetworkFault, CancellationToken, Task> verify,
     Func<Task> publish,
@@ -27,7 +25,7 @@ internal sealed class FaultInjector(
 
     private readonly SemaphoreSlim _changing = new(1, 1);
     private volatile IReadOnlyList<ActiveFault> _active = [];
-    private IDisposable[] _holds = [];
+    private IDisposable? _lease;
     private int _decryptions;
 
     /// <summary>Gets a callback that is invoked for each fault, just before the fault is logged and takes effect.</summary>
@@ -48,7 +46,7 @@ internal sealed class FaultInjector(
 
     public bool IsPartitioned(string node) => GetFaults(node).Any(fault => fault is NetworkFault.Partition);
 
-    /// <summary>Injects a fault, and returns when it is in effect and shown in the dashboard. Repair is suspended until it ends.</summary>
+    /// <summary>Injects a fault, and returns when it is in effect and shown in the dashboard.</summary>
     /// <exception cref="DistributedApplicationException">The fault is invalid, or it can't be injected on this machine.</exception>
     public async Task<ActiveFault> InjectAsync(NetworkFault fault, CancellationToken cancellationToken)
     {
@@ -152,7 +150,7 @@ internal sealed class FaultInjector(
         return ended;
     }
 
-    /// <summary>Changes the list of active faults, and then applies it to the relay, the repair suspension and the dashboard.</summary>
+    /// <summary>Changes the list of active faults, and then applies it to the relay and the dashboard.</summary>
     private async Task ChangeAsync(Func<Task> change, CancellationToken cancellationToken)
     {
         await _changing.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -162,10 +160,10 @@ internal sealed class FaultInjector(
         }
         finally
         {
-            var previous = _holds;
-            _holds = _active.Count > 0 ? [repairs.Suspend(), leases.Hold(Operation.Fault, plan.Name)] : [];
+            var previous = _lease;
+            _lease = _active.Count > 0 ? leases.Hold(Operation.Fault, plan.Name) : null;
             relay?.Apply(_active, decryptsClients: _decryptions > 0);
-            Array.ForEach(previous, hold => hold.Dispose());
+            previous?.Dispose();
             _changing.Release();
         }
 

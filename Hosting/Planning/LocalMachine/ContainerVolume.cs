@@ -19,11 +19,8 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
 
     /// <summary>Determines whether a volume exists.</summary>
     /// <exception cref="IOException">The container runtime reported an error.</exception>
-    public static bool Exists(string name) => ListVolumes().Contains(name, StringComparer.Ordinal);
-
-    /// <summary>Returns the names of all volumes.</summary>
-    /// <inheritdoc cref="Exists"/>
-    public static string[] ListVolumes() => Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries);
+    public static bool Exists(string name) =>
+        Run("volume", "ls", "--quiet").Split('\n', StringSplitOptions.TrimEntries).Contains(name, StringComparer.Ordinal);
 
     /// <summary>Returns the name of a running container that has the volume or directory mounted, or null if there is none.</summary>
     /// <inheritdoc cref="Exists"/>
@@ -43,12 +40,6 @@ internal sealed class ContainerVolume(string name, ContainerImage image)
         var container = Run("ps", "--all", "--quiet", "--filter", $"volume={name}").Split('\n')[0].Trim();
         return container.Length == 0 ? [] : ReadLines(container, path) ?? [];
     }
-
-    /// <summary>Reads a file from the volume. The container isn't started, so its image doesn't need a shell.</summary>
-    /// <returns>The text of the file, or null if the file doesn't exist.</returns>
-    /// <inheritdoc cref="Exists"/>
-    public string? Read(string file) =>
-        WithContainer(container => ReadLines(container, $"{MountPath}/{file}")) is { } lines ? string.Join('\n', lines) : null;
 
     /// <summary>Lists the name, size and modification time of each file that matches the shell patterns, one file per line.</summary>
     /// <inheritdoc cref="Exists"/>

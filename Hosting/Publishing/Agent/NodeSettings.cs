@@ -37,7 +37,7 @@ internal static class NodeSettings
             FailoverTimeout = settings.FailoverTimeout,
             AvailabilityAfter = settings.AvailabilityAfter,
         };
-        return custom.DetectionTime is { } time ? common with { DetectionTime = time } : common;
+        return topology.FailureDetectionTime is { } time ? common with { DetectionTime = time } : common;
     }
 
     public static string GetPasswordVariable(TopologyUser user) => $"PASSWORD_OF_{PublishedApplication.GetVariableName(user.Name)}";

@@ -8,7 +8,7 @@ internal static class ClusterConfiguration
     public static void AddTo(ConfigFileBuilder text, NodeConfiguration node, TimeSpan nodeTimeout)
     {
         text.Add("cluster-enabled", "yes")
-            .Add("cluster-config-file", ClusterFiles.GetName(node.RemovalCount))
+            .Add("cluster-config-file", node.RemovalCount == 0 ? "nodes.conf" : $"nodes-{node.RemovalCount + 1}.conf")
             .Add("cluster-node-timeout", (long)nodeTimeout.TotalMilliseconds)
             .Add("cluster-port", node.DirectAddress.BusPort)
             .Add("cluster-announce-ip", node.Address.Host)
@@ -22,11 +22,13 @@ internal static class ClusterConfiguration
             text.Add("cluster-announce-tls-port", node.Address.Port);
         }
 
+        // Published nodes identify each other by host name.
         if (node.Name is { } name)
         {
-            // Published nodes identify each other by host name. Disable replica migration so that a master whose replica is restarting
-            // doesn't take a replica from another master.
-            text.Add("cluster-announce-hostname", name).Add("cluster-allow-replica-migration", "no");
+            text.Add("cluster-announce-hostname", name);
         }
+
+        // Keep a master whose replica is restarting from taking a replica from another master.
+        text.Add("cluster-allow-replica-migration", "no");
     }
 }

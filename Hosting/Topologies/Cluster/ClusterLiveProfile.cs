@@ -21,7 +21,11 @@ internal sealed class ClusterLiveProfile : LiveProfile
 
         var slots = ClusterNodesReply.Parse(snapshot.MasterReply.AsString(), snapshot.Endpoint)
             .First(one => one.Flags.Contains("myself")).Slots;
-        return report with { Slots = slots, Detail = $"{Format(slots.Sum(range => range.Count))} slots" };
+
+        // Every node starts as a master, but isn't a shard's primary until it has slots.
+        return slots is []
+            ? report with { Role = "no slots", IsPrimary = false, Slots = [], Detail = string.Empty }
+            : report with { Slots = slots, Detail = $"{Format(slots.Sum(range => range.Count))} slots" };
     }
 
     public override string ExplainLoss(ExperimentFault fault, string target) => fault == ExperimentFault.Partition

@@ -7,8 +7,6 @@ using RedisTopologies.Hosting.Dashboard.LivePage;
 using RedisTopologies.Hosting.Model;
 using RedisTopologies.Hosting.Model.Configuration;
 using RedisTopologies.Hosting.Planning;
-using RedisTopologies.Hosting.Planning.Files;
-using RedisTopologies.Hosting.Planning.LocalMachine;
 using RedisTopologies.Hosting.Publishing;
 using RedisTopologies.Hosting.Topologies.Cluster;
 using NodeKind = NodeAgent.Core.Settings.NodeKind;
@@ -40,35 +38,23 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     internal override bool IsResizable => masters > 1;
 
-    internal override TimeSpan? FailureDetectionTime => Settings.ClusterNodeTimeout;
+    internal override TimeSpan? FailureDetectionTime =>
+        int.TryParse(Settings.GetConfigurationValue("cluster-node-timeout"), CultureInfo.InvariantCulture, out var milliseconds)
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : Settings.ClusterNodeTimeout;
 
     internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
     [
-        new($"detection: no reply for {(long)Settings.ClusterNodeTimeout.TotalMilliseconds} ms", "Start of election delayed")
-        {
-            NeedsFailure = true,
-            IsOnNewPrimary = true,
-        },
-        FailoverPhase.CatchUp("manual failover can start"),
-        new("election delay", "Starting a failover election") { IsOnNewPrimary = true },
-        new("election: the other primaries vote", "Failover election won") { IsOnNewPrimary = true },
+        FailoverPhase.Detection,
+        FailoverPhase.Handover,
+        new("election: the primaries' agents vote", "becoming the primary") { IsOnNewPrimary = true },
+        new("election: the primaries' servers vote", "Failover election won") { IsOnNewPrimary = true },
     ];
-
-    internal override NodeSwitch? PromotionSetting =>
-        NodeSwitch.Create(Settings, "cluster-replica-no-failover", closed: "yes", defaultValue: "no");
 
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>
         OperatorCommands.AddToTopology(builder, topology);
 
     internal override int ReplicasForFailover => Math.Min(1, replicasPerMaster);
-
-    /// <summary>
-    /// Returns whether the cluster needs to be repaired. Repair is skipped during a slot migration unless a node has a problem, such as
-    /// having restarted without its data.
-    /// </summary>
-    /// <remarks>A repair could disrupt the migration and wouldn't close the open slots.</remarks>
-    internal override bool NeedsRepair(TopologyDescription description) =>
-        base.NeedsRepair(description) && (description.OpenSlots.Count == 0 || description.Nodes.Any(node => node.Problem is not null));
 
     internal override string BuildConfiguration(IRedisNodeResource node, NodeConfiguration configuration) =>
         configuration.BuildServerConfig(text =>
@@ -89,17 +75,8 @@ public sealed class RedisClusterResource(string name, int masters, int replicasP
 
     int? ICustomPublishing.Shards => masters;
 
-    TimeSpan? ICustomPublishing.DetectionTime =>
-        int.TryParse(Settings.GetConfigurationValue("cluster-node-timeout"), CultureInfo.InvariantCulture, out var milliseconds)
-            ? TimeSpan.FromMilliseconds(milliseconds)
-            : Settings.ClusterNodeTimeout;
-
     internal override NodeKind GetKind(IRedisNodeResource node) => NodeKind.Cluster;
 
-    internal override IReadOnlyDictionary<string, string> FindLostFiles(
-        TopologyDirectory directory, PersistedState saved, Func<string, string>? getVolumeName) =>
-        getVolumeName is null ? new ClusterFiles(directory, saved).FindLost() : ClusterFiles.FindLostVolumes(saved, getVolumeName);
-
-    internal override Func<PersistedState, IReadOnlyDictionary<string, ContainerVolume>, Task<string[]>> FindEmptyVolumes =>
-        ClusterFiles.FindEmptyVolumesAsync;
+    internal override string GetRoleText(NodeDescription node) =>
+        node is { Role: NodeRole.Master, Slots: [] } ? "no slots" : base.GetRoleText(node);
 }

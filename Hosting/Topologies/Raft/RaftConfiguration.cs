@@ -41,7 +41,7 @@ internal static class RaftConfiguration
         {
             // Enable debug commands for the dashboard's partition command. Allow remote clients to run them only if a password is set
             // and the AppHost doesn't connect from the node's own loopback address.
-            text.Add("enable-debug-command", (node.IsOnLoopback && !node.IsContainer) || node.Password is null ? "local" : "yes");
+            text.Add("enable-debug-command", (node.IsOnLoopback && !node.IsContainer) || !node.HasPassword ? "local" : "yes");
 
             // A trace for each command of an untraced client, or of a replayed log, would bury the failover traces in the dashboard.
             text.Add("trace-spans-per-second", 0);

@@ -71,8 +71,6 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
 
     internal override bool PersistsRoles => true;
 
-    internal override bool IsSelfHealing => false;
-
     internal override bool VotesOnMembership => true;
 
     internal override string CrashWarning => "No acknowledged writes will be lost.";
@@ -110,13 +108,6 @@ public sealed class RedisRaftResource(string name, int nodes, int spareNodes = 0
     internal override NodeKind GetKind(IRedisNodeResource node) => NodeKind.Raft;
 
     string ICustomPublishing.GetRules(IRedisNodeResource node, TopologyUser user) => $"{user.Rules} {RaftConfiguration.ClientRules}";
-
-    /// <summary>
-    /// Returns whether any node is uninitialized and must be told to join the group, even if other nodes are down. Initialized nodes rejoin
-    /// automatically, including after a partition.
-    /// </summary>
-    internal override bool NeedsRepair(TopologyDescription description) =>
-        description.Nodes.Any(node => node.Raft is { State: "uninitialized" });
 
     internal override string GetRoleText(NodeDescription node) =>
         node.Raft is { } member ? RaftStatus.GetRoleText(member, isLeader: node.Role == NodeRole.Master) : base.GetRoleText(node);

@@ -33,8 +33,6 @@ public sealed class RedisReplicationResource(string name, int replicas)
 
     internal override bool NeedsOperator => true;
 
-    internal override bool HasLocalAgents => true;
-
     internal override IReadOnlyList<FailoverPhase> FailoverPhases => [FailoverPhase.Handover];
 
     void ICustomCommands.AddCommands(IResourceBuilder<RedisTopologyResource> builder, RunningTopology topology) =>

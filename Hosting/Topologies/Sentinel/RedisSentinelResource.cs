@@ -39,13 +39,11 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
     /// <summary>Always false, because sentinels track only one port per server and would direct non-TLS clients to the TLS port.</summary>
     internal override bool SupportsMixedTls => false;
 
-    internal override bool HasLocalAgents => true;
-
     internal override TimeSpan? FailureDetectionTime => Settings.DownAfter;
 
     internal override IReadOnlyList<FailoverPhase> FailoverPhases =>
     [
-        new("detection: the primary has exited or is silent", "asking for votes") { NeedsFailure = true, IsOnNewPrimary = true },
+        FailoverPhase.Detection,
         FailoverPhase.Handover,
         new("election: the sentinels' agents vote", "becoming the primary") { IsOnNewPrimary = true },
         new("announcement to clients", "+switch-master") { FollowsPromotion = true },
@@ -63,8 +61,6 @@ public sealed class RedisSentinelResource(string name, int replicas, int sentine
         : configuration.BuildServerConfig(text => configuration.AddReplication(text));
 
     ManagedRedis ICustomPublishing.ManagedRedis { get; } = new("NoCluster", RedisMode.MasterReplica);
-
-    TimeSpan? ICustomPublishing.DetectionTime => Settings.DownAfter;
 
     internal override NodeKind GetKind(IRedisNodeResource node) => node.IsSentinel ? NodeKind.Sentinel : NodeKind.Monitored;
 

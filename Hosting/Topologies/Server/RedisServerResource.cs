@@ -17,6 +17,8 @@ public class RedisServerResource(string name) : RedisTopologyResource(name, Redi
 
     internal override bool IsResizable => false;
 
+    internal override bool HasLocalAgents => false;
+
     /// <summary>Gets the number of servers for a drill: a primary, and a replica that can replace it.</summary>
     internal override int DrillServers => 2;
 

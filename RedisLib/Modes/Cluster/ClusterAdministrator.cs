@@ -10,7 +10,7 @@ namespace RedisLib.Modes.Cluster;
 /// Creates and reshards a Redis Cluster, and performs manual failovers. The cluster nodes handle automatic failover themselves.
 /// </summary>
 internal sealed class ClusterAdministrator(TopologySpecification initial, AdministeredNodes nodes)
-    : IClusterAdministrator, IRecoveryAdministrator, INodeAdministrator
+    : IClusterAdministrator, INodeAdministrator
 {
     /// <summary>The time to wait before reissuing CLUSTER FAILOVER. A replica abandons a manual failover after 5 seconds.</summary>
     /// <remarks>
@@ -102,49 +102,6 @@ internal sealed class ClusterAdministrator(TopologySpecification initial, Admini
         var isLossless = !isForced && before is not null
             && await before.IsContinuedAsync(nodes, oldReport!.Endpoint, cancellationToken).ConfigureAwait(false);
         return new FailoverResult(oldEndpoint, target, MayHaveLostWrites: !isLossless);
-    }
-
-    public async Task<FailoverResult> PromoteAsync(RedisEndpoint replica, CancellationToken cancellationToken)
-    {
-        await WaitUntilElectableAsync(replica, cancellationToken).ConfigureAwait(false);
-        var reports = await ReadForChangeAsync(_specification, cancellationToken).ConfigureAwait(false);
-        var report = Array.Find(reports, one => one.Endpoint == replica);
-        var oldMaster = report?.Nodes.FirstOrDefault(node => node.Id == report.Myself?.MasterId);
-        if (oldMaster is not { Slots: [var slots, ..] } || Array.Exists(reports, one => one.Myself?.Id == oldMaster.Id))
-        {
-            throw new RedisAdministrationException($"{replica} can't be promoted by force unless its primary is down.");
-        }
-
-        // An election needs a majority of the masters. TAKEOVER doesn't, but could compete with an automatic failover.
-        var hasMajority = report!.IsMajority(reports.Count(one => one.SlotCount > 0));
-        string ChooseMode(ClusterNodeReport[] seen) => !hasMajority && ClusterFailover.CanTakeOver(seen, replica) ? "TAKEOVER" : "FORCE";
-
-        var mode = ChooseMode(reports);
-        await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, cancellationToken).ConfigureAwait(false);
-        var attempt = new Deadline(TimeProvider.System, AttemptTimeout);
-        ClusterNodeReport? owner = null;
-        await AdministeredNodes.PollAsync(
-            async token =>
-            {
-                var seen = await ReadAsync(token).ConfigureAwait(false);
-                owner = Array.Find(seen, one => one.Myself is { } myself && ClusterPlan.Owns(myself, slots.First));
-                if (owner is null && (attempt.HasPassed || mode != ChooseMode(seen)))
-                {
-                    mode = ChooseMode(seen);
-                    await _guarded.ForceFailoverAsync(replica, oldMaster.Id, mode, token)
-                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                    attempt = new Deadline(TimeProvider.System, AttemptTimeout);
-                }
-
-                return owner is null
-                    ? $"{replica} has not been elected yet"
-                    : ClusterFailover.GetPendingReason(seen, owner.Myself!.Id, oldMaster.Id);
-            },
-            AdministeredNodes.FailoverTimeout,
-            $"failover to {replica}",
-            cancellationToken).ConfigureAwait(false);
-        await FailoverAnnouncement.PublishAsync(nodes, owner!.Endpoint, cancellationToken).ConfigureAwait(false);
-        return new FailoverResult(oldMaster.Endpoint ?? replica, owner.Endpoint, MayHaveLostWrites: true);
     }
 
     public NodeConnection GetConnection(RedisEndpoint node) => nodes[node];

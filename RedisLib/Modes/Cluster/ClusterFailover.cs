@@ -29,15 +29,6 @@ internal static class ClusterFailover
         reports.FirstOrDefault(report => report.Endpoint == replica) is { Role.HasStaleCopy: true, Myself.MasterId: { } masterId }
         && !reports.Any(report => report.Error is null && report.Myself?.Id == masterId);
 
-    /// <summary>Returns whether TAKEOVER gives a replica a higher epoch than the one that it knows for its master.</summary>
-    /// <remarks>
-    /// TAKEOVER keeps the replica's epoch if that's already the highest, and a master with the same epoch could then reclaim its slots.
-    /// FORCE starts an election, which raises the highest epoch even without a vote.
-    /// </remarks>
-    public static bool CanTakeOver(IReadOnlyList<ClusterNodeReport> reports, RedisEndpoint replica) =>
-        reports.FirstOrDefault(report => report.Endpoint == replica) is { Myself.MasterId: { } masterId } candidate
-        && candidate.Nodes.Any(node => node.Id == masterId && node.ConfigEpoch < candidate.CurrentEpoch);
-
     /// <summary>Returns the reason that the masters would deny a replica their votes, or null if an election can start.</summary>
     /// <remarks>
     /// Roles and epochs spread by gossip, which can take seconds after a node has joined. A replica that loses an election can't start

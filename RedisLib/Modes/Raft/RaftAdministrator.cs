@@ -3,12 +3,8 @@ using RedisLib.Connections;
 
 namespace RedisLib.Modes.Raft;
 
-/// <summary>
-/// Forms a Raft group of RaftNode servers, changes its membership, and transfers leadership on request. The nodes handle leader election
-/// themselves.
-/// </summary>
-internal sealed class RaftAdministrator(TopologySpecification specification, AdministeredNodes nodes)
-    : IGroupAdministrator, INodeAdministrator
+/// <summary>Forms a Raft group of RaftNode servers, and transfers leadership on request. The nodes elect leaders themselves.</summary>
+internal sealed class RaftAdministrator(TopologySpecification specification, AdministeredNodes nodes) : INodeAdministrator
 {
     /// <summary>
     /// How long to wait for an unresponsive node once all other nodes are voters. It is several times longer than reconnecting to a
@@ -72,20 +68,6 @@ internal sealed class RaftAdministrator(TopologySpecification specification, Adm
     public void SetDataNodes(IReadOnlyList<TopologyNode> dataNodes) => nodes.Replace([.. dataNodes.Select(node => node.Endpoint)]);
 
     public Task RefreshMembershipAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public void Expect(IReadOnlyList<RedisEndpoint> servers) => nodes.Replace(servers);
-
-    public Task RemoveAsync(RedisEndpoint member, CancellationToken cancellationToken) => AdministeredNodes.PollAsync(
-        async token =>
-        {
-            var (leader, reports) = await WaitForLeaderAsync(token).ConfigureAwait(false);
-            return NodeRemoval.Next(reports, leader, member) is { } step
-                ? await TryRunStepAsync(step, token).ConfigureAwait(false) ?? $"{member} is still in the group"
-                : null;
-        },
-        AdministeredNodes.FailoverTimeout,
-        $"removing {member}",
-        cancellationToken);
 
     public ValueTask DisposeAsync() => nodes.DisposeAsync();
 

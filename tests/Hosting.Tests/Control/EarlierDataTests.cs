@@ -100,6 +100,30 @@ public sealed class EarlierDataTests : IDisposable
         await AssertOriginAsync(application, "cache-2", Nodes);
     }
 
+    [Theory]
+    [NightlyData(true)]
+    [InlineData(false)]
+    public async Task A_cluster_primary_outranks_its_predecessor(bool hasPredecessorSteppedDown)
+    {
+        const string ShardKey = "{bbb}origin";
+        const string Successor = "cache-4";
+        await using (var first = await BeginAsync(RedisMode.Cluster))
+        {
+            await first.WaitUntilHealthyAsync("cache");
+            await first.RunAsync("cache-1", "SET", ShardKey, "old");
+            await (hasPredecessorSteppedDown ? first.ExecuteAsync(Successor, "fail-over-to-this") : Task.CompletedTask);
+            await first.ExecuteAsync("cache-1", CommandNames.Kill);
+            await Eventually.Is(async () => (await first.RunAsync(Successor, "SET", ShardKey, "new")).AsString() == "OK");
+        }
+
+        string[] agentFiles = ["record-v1", "ballots-v1", "node-ids-v1", "shape", "whole"];
+        agentFiles.SelectMany(name => Directory.GetFiles(_data.Path, name, SearchOption.AllDirectories)).ToList().ForEach(File.Delete);
+        await using var second = await BeginAsync(RedisMode.Cluster);
+
+        await second.WaitUntilHealthyAsync("cache");
+        Assert.Equal("new", (await second.RunAsync(Successor, "GET", ShardKey)).AsString());
+    }
+
     public void Dispose() => _data.Dispose();
 
     private static Task<string> WaitForAdviceAsync(TestApplication application, string command) => application.WaitForPropertyAsync(
@@ -114,11 +138,7 @@ public sealed class EarlierDataTests : IDisposable
     }
 
     private Task<TestApplication> BeginAsync(RedisMode mode) => TestApplication.BeginAsync(builder =>
-    {
-        IResourceBuilder<RedisTopologyResource> topology =
-            mode == RedisMode.Sentinel ? builder.AddRedisSentinel("cache") : builder.AddRedisReplication("cache");
-        topology.WithRuntime(RedisRuntime.Process).WithDataDirectory(_data.Path);
-    });
+        TestTopologies.Add(builder, mode).WithRuntime(RedisRuntime.Process).WithDataDirectory(_data.Path));
 
     /// <summary>Gives each node an append-only file in which a key has the node's name.</summary>
     private async Task WriteAsync(params string[] nodes)

@@ -23,7 +23,7 @@ public sealed class PrimaryRecoveryTests
         await using var application = await StartAsync(mode);
         var replica = await RestartStaleReplicaFirstAsync(application);
         await WaitUntilAwaitedAsync(application);
-        await AssertClosedAsync(application, replica, mode);
+        await AssertReplicaAsync(application, replica);
         var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(
             () => GetController(application).FailOverAsync(node: null, application.Deadline));
         Assert.Contains(OperatorCommands.ForceFailOver, refusal.Message, StringComparison.Ordinal);
@@ -60,10 +60,12 @@ public sealed class PrimaryRecoveryTests
         await application.WaitForRoleAsync(await RestartStaleReplicaFirstAsync(application), "master");
     }
 
-    [Fact]
-    public async Task A_stopping_Sentinel_primary_hands_over()
+    [Theory]
+    [InlineData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.Cluster)]
+    public async Task A_stopping_primary_hands_over(RedisMode mode)
     {
-        await using var application = await StartAsync(RedisMode.Sentinel);
+        await using var application = await StartAsync(mode);
         var replica = GetReplica(application);
         await application.RunAsync(Primary, "SET", Key, "new");
 
@@ -87,28 +89,6 @@ public sealed class PrimaryRecoveryTests
         Assert.Equal("OK", (await application.RunAsync("cache-2", "AUTH", "reader", "secret")).AsString());
     }
 
-    [Fact]
-    [Trait("Tier", "Nightly")]
-    public async Task A_stopping_cluster_primary_hands_over_or_else_keeps_its_lagging_replica_from_being_promoted()
-    {
-        var mode = RedisMode.Cluster;
-        await using var application = await StartAsync(mode, topology => topology.WithRedisConfiguration("shutdown-timeout", "0"));
-        var replica = GetReplica(application);
-        await application.ExecuteAsync(replica, CommandNames.Pause);
-        await application.RunAsync(Primary, "SET", Key, "new");
-        await StopAsync(application, Primary);
-        await application.ExecuteAsync(replica, CommandNames.Resume);
-        await WaitUntilAwaitedAsync(application);
-        await AssertClosedAsync(application, replica, mode);
-
-        await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
-        await WaitUntilHealthyAsync(application);
-        await application.ExecuteAsync(Primary, KnownResourceCommands.StopCommand);
-
-        Assert.Equal(NodeRole.Master, GetController(application).GetNodeDescription(replica)!.Role);
-        Assert.Equal("new", await GetAsync(application));
-    }
-
     [Theory]
     [NightlyData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Sentinel)]
@@ -129,40 +109,21 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
-    public async Task A_replica_is_not_healthy_or_promotable_until_it_has_saved_its_data()
+    public async Task A_replica_is_not_healthy_until_it_has_saved_its_data()
     {
         await using var application = await StartAsync(RedisMode.Cluster);
         var replica = GetReplica(application);
-        await KeepUnsavedAsync(application, replica);
-        await AssertClosedAsync(application, replica, RedisMode.Cluster);
+        await application.RunAsync(Primary, "MSET", $"{Key}a", 1, $"{Key}b", 2);
+        await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
 
-        await application.ExecuteAsync(Primary, CommandNames.Kill);
-        var error = await Assert.ThrowsAsync<RedisAdministrationException>(
-            () => GetController(application).ForceFailOverAsync(node: null, application.Deadline));
-        Assert.Contains("until it has saved its data", error.Message, StringComparison.Ordinal);
-    }
+        // Force a full synchronization. The delay keeps the replica from finishing the rewrite that follows it.
+        await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
+        await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
 
-    [Fact]
-    public async Task A_replica_that_moves_to_another_shard_is_ineligible_until_it_has_synchronized()
-    {
-        const string Other = "cache-2";
-        var never = TimeSpan.FromMinutes(1);
-        await using var application =
-            await StartAsync(RedisMode.Cluster, topology => topology.WithFailoverTimes(never, clusterNodeTimeout: never));
-        var (replica, id) = (GetReplica(application), (await application.RunAsync(Other, "CLUSTER", "MYID")).AsString());
-        await application.ExecuteAsync(Other, CommandNames.Pause);
-
-        await application.RunAsync(replica, "CLUSTER", "REPLICATE", id);
-
-        await AssertClosedAsync(application, replica, RedisMode.Cluster);
-        var refusal = await Assert.ThrowsAsync<RedisAdministrationException>(
-            () => GetController(application).FailOverAsync(replica, application.Deadline));
-        Assert.Contains("has moved to another shard", refusal.Message, StringComparison.Ordinal);
-
-        await application.ExecuteAsync(Other, CommandNames.Resume);
-        const string Setting = "cluster-replica-no-failover";
-        await Eventually.Is(
-            async () => (await application.RunAsync(replica, "CONFIG", "GET", Setting)).AsMap()[Setting].AsString() == "no");
+        await application.WaitForPropertyAsync(
+            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its", StringComparison.Ordinal) == true);
+        await WaitAsync(application, now => now.Health == TopologyHealth.Degraded);
+        await application.ExecuteAsync(replica, CommandNames.Kill);
     }
 
     [Fact]
@@ -186,15 +147,17 @@ public sealed class PrimaryRecoveryTests
     {
         // Use a long node timeout, so that Redis doesn't detect the missing primaries and reject writes by itself.
         await using var application = await StartAsync(RedisMode.Cluster, topology => topology.WithFailoverTimes(TimeSpan.FromMinutes(5)));
-        string[] others = ["cache-2", "cache-3"];
-        await Task.WhenAll(others.Append(Primary).Select(node => application.ExecuteAsync(node, CommandNames.Kill)));
+        var primaries = GetController(application).Description!.Masters.Select(GetController(application).GetName).ToList();
+        var replicas = application.Resource<RedisTopologyResource>("cache").Nodes.Select(node => node.Name).Except(primaries);
+        await Task.WhenAll(replicas.Select(node => application.ExecuteAsync(node, CommandNames.Kill)));
+        await Task.WhenAll(primaries.Select(node => application.ExecuteAsync(node, CommandNames.Kill)));
         await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
 
         await Eventually.Is(async () =>
             (await application.RunAsync(Primary, "CLUSTER", "INFO")).AsString().Contains("cluster_state:ok", StringComparison.Ordinal));
         await AssertRejectsWritesAsync(application, Primary);
 
-        await application.ExecuteAsync(others[0], KnownResourceCommands.StartCommand);
+        await application.ExecuteAsync("cache-2", KnownResourceCommands.StartCommand);
         await Eventually.Is(async () => (await application.RunAsync(Primary, "SET", Key, "new")).AsString() == "OK");
     }
 
@@ -232,22 +195,14 @@ public sealed class PrimaryRecoveryTests
     {
         var replica = GetReplica(application);
         await StopAsync(application, replica);
+        var floor = ReadFloor(application, replica);
         await application.RunAsync(Primary, "SET", Key, "new");
-        await WaitUntilRecordedAsync(application, replica);
+
+        // Wait until the voters know that the replica has missed the write. A master-replica topology waits for an operator in any case.
+        await Eventually.Is(() => application.Services.Running("cache").Resource.NeedsOperator || ReadFloor(application, replica) != floor);
         await application.ExecuteAsync(Primary, CommandNames.Kill);
         await application.ExecuteAsync(replica, KnownResourceCommands.StartCommand);
         return replica;
-    }
-
-    /// <summary>Forces a full synchronization, and keeps the replica from finishing the rewrite that follows it.</summary>
-    private static async Task KeepUnsavedAsync(TestApplication application, string replica)
-    {
-        await application.RunAsync(Primary, "MSET", $"{Key}a", 1, $"{Key}b", 2);
-        await application.RunAsync(replica, "CONFIG", "SET", "rdb-key-save-delay", 60_000_000);
-        await application.RunAsync(Primary, "DEBUG", "CHANGE-REPL-ID");
-        await application.RunAsync(Primary, "CLIENT", "KILL", "TYPE", "replica");
-        await application.WaitForPropertyAsync(
-            replica, NodeStatus.ProblemProperty, text => text?.Contains("saved its", StringComparison.Ordinal) == true);
     }
 
     private static async Task StopAsync(TestApplication application, string node)
@@ -266,22 +221,16 @@ public sealed class PrimaryRecoveryTests
         await GetController(application).WaitForStateAsync(condition, Eventually.DefaultDeadline, application.Deadline),
         GetController(application).Description!.ProblemText);
 
-    /// <summary>Waits until a sentinel's agent has saved that a replica has missed writes. Other topologies need no such record.</summary>
-    private static Task WaitUntilRecordedAsync(TestApplication application, string replica)
+    /// <summary>Returns a replica's floor as one of the voters has saved it, or an empty string if it has none.</summary>
+    private static string ReadFloor(TestApplication application, string replica)
     {
         var plan = application.Services.Running("cache").Plan;
-        return Eventually.Is(() => plan.Sentinels.All(sentinel =>
-            File.ReadAllText($"{plan.Directory.GetNodePath(sentinel.Name)}/ballots-v1").Contains(replica, StringComparison.Ordinal)));
+        var path = Path.Combine(plan.Directory.GetNodePath(plan.Sentinels is [.., var last] ? last.Name : "cache-2"), "ballots-v1");
+        return File.ReadAllText(path).Split().FirstOrDefault(word => word.StartsWith($"{replica}:", StringComparison.Ordinal)) ?? "";
     }
 
-    /// <summary>Asserts that Redis can't promote a replica. Sentinels never can, because only agents change roles.</summary>
-    private static Task AssertClosedAsync(TestApplication application, string replica, RedisMode mode)
-    {
-        const string Setting = "cluster-replica-no-failover";
-        return Eventually.Is(async () => mode == RedisMode.Sentinel
-            ? (await application.RunAsync(replica, "ROLE")).AsArray()[0].AsString() == "slave"
-            : (await application.RunAsync(replica, "CONFIG", "GET", Setting)).AsMap()[Setting].AsString() == "yes");
-    }
+    private static async Task AssertReplicaAsync(TestApplication application, string node) =>
+        Assert.Equal("slave", (await application.RunAsync(node, "ROLE")).AsArray()[0].AsString());
 
     private static async Task<string> GetAsync(TestApplication application)
     {

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using RedisLib;
 using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Planning.Files;
-using RedisTopologies.Hosting.Topologies.Cluster;
 using TestServers;
 
 namespace Hosting.Tests.Control;
@@ -82,7 +81,7 @@ public sealed class TopologyLifetimeTests : IDisposable
             await using var first = await TestApplication.BeginAsync(builder =>
                 MakePersistent(builder, builder.AddRedisCluster("cache")).WithPorts(firstPort));
             Assert.Contains("cache-2 failed to start", await WaitUntilFailedAsync(first), StringComparison.Ordinal);
-            await Eventually.Is(() => File.Exists(Path.Combine(_path, "cache-1", ClusterFiles.GetName(0))));
+            await Eventually.Is(() => File.Exists(Path.Combine(_path, "cache-1", "nodes.conf")));
         }
 
         await using var second = await StartPersistentAsync(builder => builder.AddRedisCluster("cache").WithPorts(firstPort));
@@ -120,6 +119,19 @@ public sealed class TopologyLifetimeTests : IDisposable
         await using var second = await StartPersistentAsync(builder => TestTopologies.Add(builder, mode));
         await using var client = await ConnectAsync(second);
         Assert.Equal("value", (await client.ExecuteAsync(RedisCommand.Create("GET", Key), second.Deadline)).AsString());
+    }
+
+    [Fact]
+    public async Task A_cluster_node_that_has_no_replica_reclaims_its_slots_after_losing_its_directory()
+    {
+        static IResourceBuilder<RedisClusterResource> Add(IDistributedApplicationBuilder builder) =>
+            builder.AddRedisCluster("cache", replicasPerMaster: 0);
+        await (await StartPersistentAsync(Add)).DisposeAsync();
+        Directory.Delete(Path.Combine(_path, "cache-1"), recursive: true);
+
+        await using var second = await StartPersistentAsync(Add);
+
+        Assert.Equal("OK", (await second.RunAsync("cache-1", "SET", Key, "value")).AsString());
     }
 
     [Fact]

@@ -12,11 +12,11 @@ internal sealed class EventLogger(Func<DashboardExport?> getExport, Func<Activit
     /// <summary>The messages that are exported. Other messages can contain a key, such as the reason that a resize failed.</summary>
     private static readonly FrozenSet<string?> Events =
     [
-        nameof(HostingLog.Formed), nameof(HostingLog.Healthy), nameof(HostingLog.Unhealthy), nameof(HostingLog.Repaired),
+        nameof(HostingLog.Formed), nameof(HostingLog.Healthy), nameof(HostingLog.Unhealthy),
         nameof(HostingLog.MastersChanged), nameof(HostingLog.RoleChanged), nameof(HostingLog.FullResynchronization),
         nameof(HostingLog.FaultInjected), nameof(HostingLog.FaultEnded), nameof(HostingLog.SlowCommand),
-        nameof(HostingLog.WaitingForOperator), nameof(HostingLog.WaitingForPrimary), nameof(HostingLog.WaitingForReplica),
-        nameof(HostingLog.PromotedAfterWait), nameof(HostingLog.Resizing), nameof(HostingLog.Resized),
+        nameof(HostingLog.WaitingForOperator), nameof(HostingLog.WaitingForPrimary), nameof(HostingLog.Resizing),
+        nameof(HostingLog.Resized),
     ];
 
     public IDisposable? BeginScope<TState>(TState state)

@@ -53,20 +53,14 @@ internal sealed record PrimaryFailure(string Cause, TimeRange Time)
     public bool IsConfirmed { get; init; }
 }
 
-/// <summary>Specifies why the AppHost promotes a replica.</summary>
+/// <summary>Specifies how an operator has asked for a promotion.</summary>
 internal enum PromotionReason
 {
     Planned,
     Forced,
-
-    /// <summary>The wait that <c>WithAvailabilityAfter</c> sets is over.</summary>
-    WaitExpired,
-
-    /// <summary>The primary is about to restart without its data.</summary>
-    DataLost,
 }
 
-/// <summary>Describes a promotion that the AppHost performs.</summary>
+/// <summary>Describes a promotion that an operator has requested.</summary>
 internal sealed class PromotionRequest(PromotionReason reason, DateTimeOffset start)
 {
     public PromotionReason Reason => reason;

@@ -57,8 +57,6 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
         {
             PromotionReason.Planned => IsPlanned ? "planned" : "an operator requested a failover",
             PromotionReason.Forced => "an operator forced a failover",
-            PromotionReason.WaitExpired => "the WithAvailabilityAfter wait expired",
-            PromotionReason.DataLost => "the primary restarted without its data",
             _ => Failure is null ? "started by the servers or by another client" : null,
         },
     }.OfType<string>());
@@ -142,8 +140,7 @@ internal sealed class FailoverSpans(Failover failover, IReadOnlyList<FailoverPha
 
         if (Failure is not null && failover.Request is { } request && request.Start < Promotion)
         {
-            var awaited = request.Reason is PromotionReason.Planned or PromotionReason.Forced ? "an operator" : failover.OldPrimary;
-            spans.Add(CreateSpan($"waiting for {awaited}", start, request.Start, AppHostSource));
+            spans.Add(CreateSpan("waiting for an operator", start, request.Start, AppHostSource));
         }
 
         var applicable = phases.Where(phase => (IsPlanned || !phase.IsPlannedOnly) && (Failure is not null || !phase.NeedsFailure));

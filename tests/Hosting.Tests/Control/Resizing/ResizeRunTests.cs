@@ -67,7 +67,7 @@ public sealed class ResizeRunTests : IDisposable
     public async Task A_cluster_adds_and_removes_shards_and_reuses_the_removed_nodes()
     {
         await using var application = await TestApplication.StartAsync(
-            builder => builder.AddRedisCluster("cache").WithSpareNodes(2).WithTls());
+            builder => builder.AddRedisCluster("cache").WithSpareNodes(2).WithTls().WithTimeForHandshakes());
         await application.ExecuteAsync("cache", TopologyCommands.Fill);
         await AssertRejectedAsync(application, ResizeCommands.RemoveShard, node: null, "must keep 3 shards");
         await AssertRejectedAsync(application, ResizeCommands.RemoveReplica, node: null, "no replica would be left");

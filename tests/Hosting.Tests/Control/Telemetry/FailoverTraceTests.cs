@@ -15,14 +15,14 @@ public sealed class FailoverTraceTests
     [Theory]
     [NightlyData(RedisMode.MasterReplica, "waiting for an operator")]
     [InlineData(RedisMode.Sentinel, "detection,election,announcement")]
-    [NightlyData(RedisMode.Cluster, "detection,election delay,election:")]
+    [NightlyData(RedisMode.Cluster, "detection,election:")]
     [NightlyData(RedisMode.Raft, "detection,election")]
     public Task A_kill_and_a_planned_failover_are_one_trace_each(RedisMode mode, string phases) =>
         AssertTracedAsync($"traced-{mode}".ToLowerInvariant(), mode, phases, executable: null);
 
     [ServerFact(CurrentServers.Valkey)]
     public Task The_phases_are_also_found_in_the_log_of_Valkey() => AssertTracedAsync(
-        "traced-valkey", RedisMode.Cluster, "detection,election delay,election:", CurrentServers.Find(CurrentServers.Valkey));
+        "traced-valkey", RedisMode.Cluster, "detection,election:", CurrentServers.Find(CurrentServers.Valkey));
 
     [ContainerFact]
     [Trait("Needs", "Containers")]

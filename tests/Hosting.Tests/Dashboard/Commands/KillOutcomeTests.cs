@@ -8,7 +8,7 @@ public sealed class KillOutcomeTests
     [InlineData("replication", "you run Fail over on cache")]
     [InlineData("availability", "a replica takes over after 10 s")]
     [InlineData("sentinel", "the other nodes notice at once")]
-    [InlineData("cluster", "the other primaries notice after 1.5 s")]
+    [InlineData("cluster", "the other nodes notice at once")]
     [InlineData("raft", "the other nodes elect a new primary")]
     public void The_kill_command_says_how_the_topology_replaces_its_primary(string kind, string expected)
     {

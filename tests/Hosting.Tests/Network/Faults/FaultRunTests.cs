@@ -73,7 +73,7 @@ public sealed class FaultRunTests
 
     private static async Task CheckFailoverAsync(RedisMode mode, bool tls, RedisRuntime runtime)
     {
-        await using var application = await StartAsync(builder => TestTopologies.Add(builder, mode), tls, runtime);
+        await using var application = await StartAsync(builder => TestTopologies.Add(builder, mode).WithTimeForHandshakes(), tls, runtime);
         var controller = application.Services.Running("cache").Controller;
         var primary = controller.Description!.Masters[0];
         var name = controller.GetName(primary);

@@ -37,7 +37,7 @@ public sealed class ClusterWriteTrialTests
     public async Task No_acknowledged_write_is_missing_after_a_planned_failover_or_restart(int rounds)
     {
         await using var application = await Kit.StartAsync(
-            builder => TestTopologies.Add(builder, RedisMode.Cluster, "cluster").WithDeveloperCertificate());
+            builder => TestTopologies.Add(builder, RedisMode.Cluster, "cluster").WithDeveloperCertificate().WithTimeForHandshakes());
         var cluster = application.Topology("cluster");
         await using var redis = RedisConnection.Create(cluster.Options with { ReadFrom = ReadPreference.Replica });
         await using var other = await ConnectOtherAsync(cluster);
@@ -86,7 +86,8 @@ public sealed class ClusterWriteTrialTests
     {
         var id = (await primary.AskAsync("CLUSTER", "MYID")).AsString();
         var views = await Task.WhenAll(cluster.Nodes.Select(node => node.AskAsync("CLUSTER", "NODES")));
-        return cluster.Nodes.Where((_, index) => views[index].AsString().Contains($"myself,slave {id}", StringComparison.Ordinal)).Single();
+        var ownEntry = $"myself,slave,nofailover {id}";
+        return cluster.Nodes.Where((_, index) => views[index].AsString().Contains(ownEntry, StringComparison.Ordinal)).Single();
     }
 
     /// <summary>Writes unique keys before, during and after a disruption. Returns the keys whose writes were acknowledged.</summary>

@@ -41,7 +41,7 @@ public sealed class TlsRunTests
         {
             await using var application = await Kit.StartAsync(builder => Array.ForEach(modes, mode =>
             {
-                var added = TestTopologies.Add(builder, mode, $"{mode}").WithDataDirectory($"{data.Path}/{mode}");
+                var added = Add(builder, mode).WithDataDirectory($"{data.Path}/{mode}");
                 _ = hasCertificate ? added.WithDeveloperCertificate() : added.WithRuntime(RedisRuntime.Process);
             }));
             foreach (var options in modes.Select(mode => application.Topology($"{mode}").Options))
@@ -70,7 +70,7 @@ public sealed class TlsRunTests
         await using var application = await Kit.StartAsync(builder =>
         {
             var app = builder.AddExecutable("app", "sh", directory.Path, "-c", "env -0 >partial && mv partial variables");
-            Array.ForEach(modes, mode => app.WithReference(TestTopologies.Add(builder, mode, $"{mode}").WithDeveloperCertificate()));
+            Array.ForEach(modes, mode => app.WithReference(Add(builder, mode).WithDeveloperCertificate()));
         });
         var variables = Path.Combine(directory.Path, "variables");
         await Eventually.Is(() => File.Exists(variables), WaitTimeout);
@@ -134,7 +134,7 @@ public sealed class TlsRunTests
         var users = new List<IResourceWithConnectionString>();
         await using var application = await Kit.StartAsync(builder => Array.ForEach(modes, mode =>
         {
-            var added = TestTopologies.Add(builder, mode, $"{mode}").WithTls();
+            var added = Add(builder, mode).WithTls();
             configure(added);
             users.Add(added.WithUser("shop", "~shop:* +@read +@write -@dangerous (+get ~all:*)").AsUser("shop").Resource);
         }));
@@ -194,4 +194,7 @@ public sealed class TlsRunTests
             : error is null,
         WaitTimeout,
         $"{node} replies to {command} with {error ?? "no error"}");
+
+    private static IResourceBuilder<RedisTopologyResource> Add(IDistributedApplicationBuilder builder, RedisMode mode) =>
+        TestTopologies.Add(builder, mode, $"{mode}").WithTimeForHandshakes();
 }

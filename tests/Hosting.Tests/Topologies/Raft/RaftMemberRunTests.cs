@@ -66,7 +66,7 @@ public sealed class RaftMemberRunTests
         await application.ExecuteAsync(dead, CommandNames.Kill);
         var other = (await FollowersAsync(application)).First(node => node != dead);
         Assert.Contains(
-            "which is not a quorum",
+            $"{dead} isn't healthy",
             (await application.TryExecuteAsync(other, MembershipCommands.RemoveNode)).Message,
             StringComparison.Ordinal);
 

@@ -29,10 +29,11 @@ public sealed class RaftAdministratorTests
     public async Task A_node_that_was_removed_while_it_was_down_does_not_block_formation()
     {
         await using var servers = await RaftGroupServers.StartAsync(3);
-        await using var administrator = (IGroupAdministrator)TopologyAdministrator.Create(servers.Specification);
+        await using var administrator = TopologyAdministrator.Create(servers.Specification);
         await administrator.FormAsync(CancellationToken.None);
+        var id = await RaftGroupServers.InfoAsync(servers.Servers[2], "raft_node_id");
         await servers.Servers[2].KillAsync();
-        await administrator.RemoveAsync(servers.Servers[2].Endpoint, CancellationToken.None);
+        await RaftGroupServers.SendAsync(await servers.LeaderAsync(), "RAFT.NODE", "REMOVE", id!);
         await servers.RestartAsync(servers.Servers[2]);
         await Eventually.Is(async () => (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count == 3);
 
@@ -133,28 +134,16 @@ public sealed class RaftAdministratorTests
     }
 
     [Fact]
-    public async Task Nodes_can_be_added_and_removed_including_the_leader_and_a_dead_node()
+    public async Task Forming_again_adds_a_new_node()
     {
         await using var servers = await InProcess.FormGroupAsync();
-        await using var administrator = (IGroupAdministrator)TopologyAdministrator.Create(servers.Specification);
-        var newNode = await servers.AddServerAsync();
-        administrator.Expect([.. servers.Servers.Select(server => server.Endpoint)]);
+        await using var administrator = (IResizableAdministrator)TopologyAdministrator.Create(servers.Specification);
+        await servers.AddServerAsync();
+        administrator.SetDataNodes([.. servers.Servers.Select(server => new TopologyNode(server.Endpoint))]);
+
         await administrator.FormAsync(CancellationToken.None);
+
         Assert.Equal(4, (await administrator.DescribeAsync(CancellationToken.None)).Nodes.Count(node => node.Raft is { IsVoting: true }));
-        var leader = servers.Servers[0];
-        Assert.Equal(leader, await servers.LeaderAsync());
-        await RaftGroupServers.SendAsync(leader, "SET", "a", "1");
-
-        await administrator.RemoveAsync(leader.Endpoint, CancellationToken.None);
-        await leader.KillAsync();
-        await servers.Servers[1].KillAsync();
-        await administrator.RemoveAsync(servers.Servers[1].Endpoint, CancellationToken.None);
-
-        var description = await administrator.DescribeAsync(CancellationToken.None);
-        Assert.Equal(TopologyHealth.Healthy, description.Health);
-        Assert.Equal([servers.Servers[2].Endpoint, newNode.Endpoint], description.Nodes.Select(node => node.Endpoint));
-        Assert.Equal("1", (await RaftGroupServers.SendAsync(await servers.LeaderAsync(), "GET", "a")).AsString());
-        await administrator.RemoveAsync(leader.Endpoint, CancellationToken.None);
     }
 
     [Fact]
