@@ -10,38 +10,23 @@ namespace Hosting.Tests.Control;
 [Trait("Duration", "Long")]
 public sealed class DesktopRunTests
 {
-    private static readonly RedisMode[] Modes = [RedisMode.MasterReplica, RedisMode.Sentinel, RedisMode.Cluster];
-
-    [Fact]
-    public async Task Persistent_topologies_work_through_localhost_after_the_announced_address_changes()
+    [Theory]
+    [NightlyData(RedisMode.MasterReplica)]
+    [NightlyData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
+    public async Task A_persistent_topology_works_through_localhost_after_the_announced_address_changes(RedisMode mode)
     {
         using var folder = new TemporaryDirectory();
         for (var run = 1; run <= 2; run++)
         {
             var address = $"127.0.0.{run + 1}";
-            await using var application = await TestApplication.BeginAsync(builder =>
-            {
-                IResourceBuilder<RedisTopologyResource>[] topologies =
-                [
-                    builder.AddRedisReplication(nameof(RedisMode.MasterReplica)),
-                    builder.AddRedisSentinel(nameof(RedisMode.Sentinel)),
-                    builder.AddRedisCluster(nameof(RedisMode.Cluster)),
-                ];
-                Array.ForEach(topologies, topology => topology
-                    .WithRuntime(RedisRuntime.Process)
-                    .WithAnnounceAddress(address)
-                    .WithDataDirectory(Path.Combine(folder.Path, topology.Resource.Name)));
-            });
-            foreach (var mode in Modes)
-            {
-                await application.WaitUntilHealthyAsync($"{mode}");
-                var text = await application.ConnectionStringAsync($"{mode}");
-                text = text!.Replace(address, "localhost", StringComparison.Ordinal);
-                var options = RedisConnectionString.Parse(mode, text) with { OperationTimeout = TimeSpan.FromSeconds(30) };
-                await using var connection = RedisConnection.Create(options);
-                await connection.WriteAsync($"run-{run}", "kept"u8.ToArray());
-                await Eventually.Is(async () => (await connection.ReadAsync("run-1")).Text == "kept");
-            }
+            await using var application = await TestApplication.StartAsync(
+                builder => TestTopologies.Add(builder, mode).WithAnnounceAddress(address).WithDataDirectory(folder.Path));
+            var text = (await application.ConnectionStringAsync("cache"))!.Replace(address, "localhost", StringComparison.Ordinal);
+            var options = RedisConnectionString.Parse(mode, text) with { OperationTimeout = TimeSpan.FromSeconds(30) };
+            await using var connection = RedisConnection.Create(options);
+            await connection.WriteAsync($"run-{run}", "kept"u8.ToArray());
+            await Eventually.Is(async () => (await connection.ReadAsync("run-1")).Text == "kept");
         }
     }
 }

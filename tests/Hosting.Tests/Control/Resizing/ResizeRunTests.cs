@@ -137,8 +137,8 @@ public sealed class ResizeRunTests : IDisposable
 
     [Theory]
     [Trait("Duration", "Long")]
-    [NightlyData(RedisMode.MasterReplica)]
-    [InlineData(RedisMode.Cluster)]
+    [InlineData(RedisMode.MasterReplica)]
+    [NightlyData(RedisMode.Cluster)]
     [NightlyData(RedisMode.Raft)]
     public async Task Changing_the_counts_of_a_persistent_topology_resizes_it_at_the_next_start(RedisMode mode)
     {

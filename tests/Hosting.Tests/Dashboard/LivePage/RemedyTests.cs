@@ -1,5 +1,6 @@
 using Hosting.Tests.Control;
 using Microsoft.Extensions.DependencyInjection;
+using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Dashboard.LivePage;
 using TestServers;
 
@@ -63,7 +64,7 @@ public sealed class RemedyTests
         await Task.WhenAll(application.ExecuteAsync("cache-2", "kill"), application.ExecuteAsync("cache-3", "kill"));
         await application.ExecuteAsync("cache-1", "kill");
         await application.ExecuteAsync("cache-1", KnownResourceCommands.StartCommand);
-        await Eventually.Is(() => application.Services.Running("cache").Controller.Description!.ProblemText.Contains("rejects writes"));
+        await application.WaitForPropertyAsync("cache-1", NodeStatus.ProblemProperty, text => text?.Contains("a majority of") == true);
         await setting.RestoreAsync(TimeProvider.System, application.Deadline);
 
         await Eventually.Is(async () => (await application.RunAsync("cache-1", "CLUSTER", "INFO")).AsString().Contains("cluster_state:ok"));

@@ -79,6 +79,7 @@ public sealed class NodeConfigurationTests
         cluster-announce-bus-port 20002
         cluster-require-full-coverage no
         cluster-allow-reads-when-down yes
+        cluster-allow-replica-migration no
 
         """,
         Render(Cluster, Process with

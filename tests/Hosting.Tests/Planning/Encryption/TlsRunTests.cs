@@ -61,17 +61,17 @@ public sealed class TlsRunTests
         }
     }
 
-    [Fact]
-    public async Task An_app_with_tls_settings_for_other_servers_connects_when_tls_turns_on_automatically()
+    [Theory]
+    [NightlyData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Cluster)]
+    [NightlyData(RedisMode.Raft)]
+    public async Task An_app_with_tls_settings_for_other_servers_connects_when_tls_turns_on_automatically(RedisMode mode)
     {
         using var directory = new TemporaryDirectory();
         using var foreign = new Certificates();
-        RedisMode[] modes = [RedisMode.MasterReplica, RedisMode.Cluster, RedisMode.Raft];
-        await using var application = await Kit.StartAsync(builder =>
-        {
-            var app = builder.AddExecutable("app", "sh", directory.Path, "-c", "env -0 >partial && mv partial variables");
-            Array.ForEach(modes, mode => app.WithReference(Add(builder, mode).WithDeveloperCertificate()));
-        });
+        await using var application = await Kit.StartAsync(builder => builder
+            .AddExecutable("app", "sh", directory.Path, "-c", "env -0 >partial && mv partial variables")
+            .WithReference(Add(builder, mode).WithDeveloperCertificate()));
         var variables = Path.Combine(directory.Path, "variables");
         await Eventually.Is(() => File.Exists(variables), WaitTimeout);
         var environment = (await File.ReadAllTextAsync(variables)).TrimEnd('\0').Split('\0').Select(line => line.Split('=', 2))
@@ -83,12 +83,10 @@ public sealed class TlsRunTests
         {
             using var configuration = new ConfigurationManager();
             configuration.AddInMemoryCollection(environment.Append(new($"Redis:{setting}", value)));
-            foreach (var options in modes.Select(mode => RedisSettings.Read(configuration, $"{mode}")))
-            {
-                Assert.Equal(setting == "Tls", options.Tls is null);
-                await using var redis = RedisConnection.Create(options);
-                await Task.WhenAll(((string[])["a", "b", "c"]).Select(key => WritesAsync(redis, key)));
-            }
+            var options = RedisSettings.Read(configuration, $"{mode}");
+            Assert.Equal(setting == "Tls", options.Tls is null);
+            await using var redis = RedisConnection.Create(options);
+            await Task.WhenAll(((string[])["a", "b", "c"]).Select(key => WritesAsync(redis, key)));
         }
     }
 

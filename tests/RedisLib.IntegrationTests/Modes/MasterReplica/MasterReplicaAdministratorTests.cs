@@ -30,8 +30,10 @@ public sealed class MasterReplicaAdministratorTests
     {
         const int Keys = 50_000;
         await using var servers = await MasterReplicaServers.StartAsync();
+
+        // The server sleeps after each key that it loads, and a busy machine makes each sleep much longer.
         await using var loading = new NodeConnection(
-            new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = Eventually.DefaultDeadline });
+            new() { Endpoint = servers.DataNodes[1].Endpoint, CommandTimeout = TimeSpan.FromMinutes(1) });
         await using var probe = new NodeConnection(new() { Endpoint = servers.DataNodes[1].Endpoint });
         await loading.WaitUntilConnectedAsync();
         await loading.ExecuteAsync(RedisCommand.Create("DEBUG", "POPULATE", Keys));

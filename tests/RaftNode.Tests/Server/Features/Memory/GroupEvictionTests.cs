@@ -9,6 +9,9 @@ public sealed class GroupEvictionTests
     private const int Keys = 100_000;
     private const long LimitBytes = 24 << 20;
 
+    /// <summary>The time for a restarted node to replay its log and copy the writes that it missed, on a busy machine.</summary>
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(1);
+
     [Fact]
     public async Task Only_the_leader_evicts_keys_and_followers_apply_its_deletions()
     {
@@ -62,5 +65,5 @@ public sealed class GroupEvictionTests
         }
 
         return digests.Count == 1;
-    });
+    }, CatchUpTimeout);
 }
