@@ -40,7 +40,7 @@ internal sealed class AgentClient(TopologyPlan plan, TimeProvider time) : IAsync
     /// <summary>Gets the name of the data node that coordinates a resize.</summary>
     public string Coordinator => plan.DataNodes.First(_request.GetFilter(plan.Membership)).Name;
 
-    /// <summary>Makes the agents apply a resize, although the topology's members haven't changed yet.</summary>
+    /// <summary>Sets the resize that the agents apply before the topology's member list is updated.</summary>
     /// <param name="resize">The resize, or null to return to the members and stop moving slots.</param>
     /// <returns>The ID under which the agents report the progress of the slot moves.</returns>
     public string Request(PendingResize? resize) => (_request = new(resize ?? new([], [], Shards: null), $"{Guid.NewGuid():N}")).Id;

@@ -36,7 +36,7 @@ internal sealed class AgentFailover(
         && observed.Nodes.Any(replica => replica.Role == NodeRole.Replica && replica.MasterEndpoint == GetEndpoint(node)
             && monitor[GetName(replica.Endpoint)] is { IsStopping: false, Copy: null or { IsLinked: true, Priority: > 0 } });
 
-    /// <summary>Asks a primary to hand over its role. If it has exited, promotes a replica instead.</summary>
+    /// <summary>Performs a planned failover if the primary is running, or promotes a replica if the primary has exited.</summary>
     /// <param name="node">The replica to promote, or null to let the agents choose. A named replica is promoted even if it's stale.</param>
     /// <param name="cancellationToken">A token to cancel the wait.</param>
     public async Task<FailoverResult> FailOverAsync(string? node, CancellationToken cancellationToken)
@@ -131,7 +131,8 @@ internal sealed class AgentFailover(
             ? $"{plan.Name} has no running replica to promote."
             : $"{node} can't be promoted, because it isn't a running replica.");
 
-    /// <summary>Asks a primary to hand its role to a replica, or to the one that it prefers if the successor is null.</summary>
+    /// <summary>Performs a planned failover to <paramref name="successor"/>.</summary>
+    /// <remarks>If <paramref name="successor"/> is null, the primary chooses the replica.</remarks>
     public async Task<FailoverResult> HandOverAsync(string primary, string? successor, CancellationToken cancellationToken)
     {
         // The primary would choose another replica if the requested one can't take over.
@@ -176,7 +177,8 @@ internal sealed class AgentFailover(
         return [.. nodes.Where(one => !IsSharded || (one.MasterEndpoint ?? one.Endpoint) == primary).Select(one => one.Endpoint)];
     }
 
-    /// <summary>Waits until a shard has a new primary, and briefly until the nodes that can reach it follow it.</summary>
+    /// <summary>Waits until a shard has a new primary.</summary>
+    /// <remarks>It then waits a short time for the nodes that can reach the new primary to replicate from it.</remarks>
     private async Task<RedisEndpoint> WaitForRolesAsync(
         List<RedisEndpoint> shard, string? previous, bool isPlanned, CancellationToken cancellationToken)
     {

@@ -45,7 +45,7 @@ internal sealed class AgentFile(TopologyPlan plan, Func<IRedisNodeResource, Node
             : (Path.Combine(LocalAgent.SettingsDirectory, "settings.json"), NodeLauncher.WriteSettings(agent));
     }
 
-    /// <summary>Returns a node's announced ports, starting with the one that the agents give to their servers.</summary>
+    /// <summary>Returns a node's announced ports. The first is the port that other servers are told to connect to.</summary>
     /// <remarks>With both kinds of port, an agent connects without TLS, so a cluster lists the non-TLS ports in its replies.</remarks>
     private LocalPorts GetPorts(IRedisNodeResource node, NodeAddress address) =>
         address.PlaintextPort != 0 && plan.Resource.GetKind(node) == NodeKind.Cluster

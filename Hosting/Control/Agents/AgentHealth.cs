@@ -17,10 +17,11 @@ internal sealed class AgentHealth(
     /// <summary>The master that an agent gives its server while it knows no primary.</summary>
     private static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
 
-    /// <summary>Returns a description in which only the confirmed primaries count, and which has the agents' problems.</summary>
+    /// <summary>Merges the agents' reports into the observed topology.</summary>
     /// <param name="observed">What the servers have reported.</param>
     /// <param name="wait">The text that says what the topology is waiting for, or null.</param>
     /// <param name="findNode">Returns the endpoint of a node, or null if there is no node with that name.</param>
+    /// <remarks>A node counts as a primary only if the agents confirm it. The problems that the agents report are included.</remarks>
     public TopologyDescription Apply(TopologyDescription observed, string? wait, Func<string, RedisEndpoint?> findNode)
     {
         var nodes = observed.Nodes.Select(node => node with
@@ -55,7 +56,7 @@ internal sealed class AgentHealth(
         {
             NodeRole.Unknown => node.Problem,
 
-            // The agent of a sentinel or of a Raft node knows less than the observation, which compares all nodes.
+            // For sentinels and Raft nodes, prefer the observed problem. The observer compares all nodes, but an agent doesn't.
             _ when node.Role == NodeRole.Sentinel || node.Raft is not null => node.Problem ?? problem,
             NodeRole.Master when topology.PersistsRoles => problem ?? node.Problem,
             NodeRole.Master when node.Endpoint == primary => problem,

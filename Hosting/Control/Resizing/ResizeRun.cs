@@ -131,7 +131,8 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         await (plan.Shape.Masters > 1 && _leaving is [_, ..] ? WaitUntilForgottenAsync() : Task.CompletedTask).ConfigureAwait(false);
     }
 
-    /// <summary>Waits briefly until a cluster has forgotten the removed nodes. It does that only while all members are running.</summary>
+    /// <summary>Waits a limited time for the cluster to forget the removed nodes.</summary>
+    /// <remarks>The cluster forgets nodes only while all members are running, so the wait also ends if a member is down.</remarks>
     private async Task WaitUntilForgottenAsync()
     {
         var start = _time.GetTimestamp();
@@ -231,7 +232,8 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
     }
 
-    /// <summary>Waits until a Raft group has removed the leaving nodes. It can need their votes for that.</summary>
+    /// <summary>Waits until the Raft group has removed the leaving nodes.</summary>
+    /// <remarks>The leaving nodes keep running until then, because the group might need their votes to commit the removal.</remarks>
     private async Task WaitForVoteAsync(CancellationToken cancellationToken)
     {
         if (plan.Resource.VotesOnMembership && Leaving is [_, ..] nodes)

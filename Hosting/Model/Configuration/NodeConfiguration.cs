@@ -39,7 +39,8 @@ internal sealed record NodeConfiguration
 
     public required string? Password { get; init; }
 
-    /// <summary>Gets a value indicating whether the server requires a password, even if its agent adds that to the file.</summary>
+    /// <summary>Gets a value indicating whether the server requires a password.</summary>
+    /// <remarks>This can be true when <see cref="Password"/> is null, because the agent can add the password to the file.</remarks>
     public bool HasPassword
     {
         get => field || Password is not null;

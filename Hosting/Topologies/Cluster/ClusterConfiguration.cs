@@ -28,7 +28,7 @@ internal static class ClusterConfiguration
             text.Add("cluster-announce-hostname", name);
         }
 
-        // Keep a master whose replica is restarting from taking a replica from another master.
+        // Disable replica migration. Otherwise, Redis can move a replica to another shard while that shard's replica restarts.
         text.Add("cluster-allow-replica-migration", "no");
     }
 }

@@ -45,7 +45,7 @@ internal sealed record PasswordChange(string From, string To);
 /// <param name="IsCurrent">Whether the node had that primary's latest writes.</param>
 internal sealed record EarlierCopy(string? Primary, bool IsCurrent)
 {
-    /// <summary>Gets the configuration epoch of a cluster's primary, which is higher than that of the primary before it.</summary>
+    /// <summary>Gets the configuration epoch of a cluster primary. The epoch increases with each failover.</summary>
     public long ClusterEpoch { get; init; }
 }
 

@@ -90,7 +90,7 @@ internal sealed record AgentSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LocalSettings? Local { get; init; }
 
-    /// <summary>Returns the <see cref="PeerTlsPort"/> of the node that has a client port.</summary>
+    /// <summary>Returns the <see cref="PeerTlsPort"/> of the node whose client port is <paramref name="port"/>.</summary>
     public int GetPeerTlsPort(int port) =>
         PeerTlsPort != 0 && Local?.FindNode(port) is { } name ? Local.Peers[name].SecondServer : PeerTlsPort;
 

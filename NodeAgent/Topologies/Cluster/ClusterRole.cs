@@ -22,7 +22,8 @@ internal sealed class ClusterRole : ShardRole
     /// <summary>The time for which a removed node keeps redirecting clients. RedisLib refreshes its slot map every second.</summary>
     private static readonly TimeSpan RedirectTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>The number of quick attempts to learn the names of a local cluster's nodes. It covers the start of all nodes.</summary>
+    /// <summary>The maximum number of quick attempts to learn the node names of a local cluster.</summary>
+    /// <remarks>The limit is high enough for all nodes to start.</remarks>
     private const int MaxQuickAttempts = 100;
 
     private readonly Node _node;

@@ -84,7 +84,8 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
     /// <summary>Gets the master of this node's shard, which may be this node.</summary>
     private ClusterNode? Owner { get; set; }
 
-    /// <summary>Ranks the data of a local master that has no record above that of its replicas and its predecessors.</summary>
+    /// <summary>Describes the data of a local master that has no agent record, based on its saved cluster configuration.</summary>
+    /// <remarks>The configuration epoch ranks this data above the data of the master's replicas and of earlier masters.</remarks>
     public override EarlierCopy? FindEarlierCopy() =>
         _node.Settings.Local is not null && ClusterServer.ReadSavedMaster(_node) is (HasSlots: true, var epoch)
             ? new(_node.Name, IsCurrent: true) { ClusterEpoch = epoch }
@@ -220,7 +221,7 @@ internal sealed class ClusterRules(Node node) : ShardRules(node)
 
     private static string? Describe(ClusterNode? master) => master is null ? null : $"{master.Id} {string.Join(' ', master.Slots)}";
 
-    /// <summary>Returns a replica in the view of this local master that was itself a later master under version 0.7, or null.</summary>
+    /// <summary>Finds a replica that version 0.7 promoted to replace this local master. Returns null if there is none.</summary>
     /// <remarks>No ballot records that promotion, and the servers exchange their views only after they have loaded their data.</remarks>
     private string? FindUndatedSuccessor(List<NodeStatus> replies) =>
         _node.Settings.Local is not null && replies.Find(reply => reply.Name == _node.Name)?.Copy is { IsUndated: true } own && !IsReplica

@@ -67,7 +67,7 @@ internal sealed class RaftResizing(Node node, RaftGroup group)
             ? null
             : $"waiting for {node.Servers[0]} to remove this node from the group; its log shows the progress";
 
-    /// <summary>Returns whether the leader and the voters that it reaches are a majority of the group without a member.</summary>
+    /// <summary>Returns whether the leader would still reach a quorum after <paramref name="member"/> is removed.</summary>
     private static bool HasQuorumWithout(RaftInfoReply leader, RaftPeer member)
     {
         var voters = leader.Peers.Where(peer => peer.IsVoting && peer.Id != member.Id).ToList();

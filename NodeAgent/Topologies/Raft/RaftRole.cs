@@ -31,7 +31,8 @@ internal sealed class RaftRole : Role
 
     public override string? Problem => _problem;
 
-    /// <summary>Gets a value indicating whether this node leads a local group, whose first node may stay down during a resize.</summary>
+    /// <summary>Gets a value indicating whether this node is the leader of a local Raft group.</summary>
+    /// <remarks>The leader also applies resizes, because the first node might be stopped during a local resize.</remarks>
     public override bool AlsoResizes => _node.Settings.Local is not null && _info is { IsLeader: true };
 
     public override async Task RunAsync()

@@ -95,7 +95,8 @@ internal sealed class SentinelRole : Role
 
     public override Task<string?> WithdrawAsync() => FindUnreadyAsync();
 
-    /// <summary>Returns whether a stopping sentinel keeps running, so that a primary that stops too can record its last write.</summary>
+    /// <summary>Returns whether this sentinel should delay its shutdown.</summary>
+    /// <remarks>If the primary is also stopping, it needs the sentinels' votes to record its final replication offset.</remarks>
     private async Task<bool> ShouldKeepVotingAsync(TimeSpan elapsed) =>
         !_voter.HasPrimaryExited
         && (elapsed <= ReplicaStop.Linger || (elapsed < ReplicaStop.MaxLinger && await IsPrimaryStoppingAsync()));

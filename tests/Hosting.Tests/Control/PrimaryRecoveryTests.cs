@@ -221,7 +221,7 @@ public sealed class PrimaryRecoveryTests
         await GetController(application).WaitForStateAsync(condition, Eventually.DefaultDeadline, application.Deadline),
         GetController(application).Description!.ProblemText);
 
-    /// <summary>Returns a replica's floor as one of the voters has saved it, or an empty string if it has none.</summary>
+    /// <summary>Reads a replica's floor from a voter's ballot file. Returns an empty string if no floor is saved.</summary>
     private static string ReadFloor(TestApplication application, string replica)
     {
         var plan = application.Services.Running("cache").Plan;

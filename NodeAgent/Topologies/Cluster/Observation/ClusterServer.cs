@@ -52,7 +52,7 @@ internal sealed record ClusterServer(ClusterNodeReport Report, ClusterNode Mysel
     /// <summary>Returns the name of the file in which a server saves its view of the cluster.</summary>
     public static string GetFileName(ServerSettings settings) => settings.Get("cluster-config-file") ?? "nodes.conf";
 
-    /// <summary>Returns what the saved view says about a node's own server, or null if that server wasn't a master.</summary>
+    /// <summary>Reads this node's entry from its saved cluster configuration. Returns null if the node wasn't a master.</summary>
     public static (bool HasSlots, long Epoch)? ReadSavedMaster(Node node) =>
         node.Host.Files.Read(GetFileName(node.ServerSettings))?.Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))

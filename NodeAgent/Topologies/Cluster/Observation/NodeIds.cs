@@ -34,7 +34,8 @@ internal sealed class NodeIds(Node node)
     public bool IsComplete(IReadOnlyList<ClusterNode> view) =>
         view.All(entry => entry.IsHandshake || _names.ContainsKey(entry.Id)) && node.Servers.All(_names.ContainsValue);
 
-    /// <summary>Asks the other agents for their names. If any is new, saves the names of the IDs that some node still lists.</summary>
+    /// <summary>Asks the other agents which node name belongs to each cluster ID, and saves any new names.</summary>
+    /// <remarks>An ID that no node lists anymore is dropped when the names are saved.</remarks>
     public async Task LearnAsync(IReadOnlyList<ClusterNode> view)
     {
         var replies = await node.Peers.AskAsync(node.Servers, node.CreateRequest(RequestKind.NodeIds));
