@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using NodeAgent.Core.Settings;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Model;
@@ -109,11 +110,11 @@ internal static partial class NodeStatus
     }
 
     /// <summary>Returns text that lists the current masters, such as <c>primary sentinel-2</c>.</summary>
-    public static string FormatMasters(
+    private static string FormatMasters(
         RedisTopologyResource topology, TopologyDescription description, IReadOnlyDictionary<RedisEndpoint, string> names, bool isRetired)
         => description.Masters.Select(master => GetName(master, names)).ToArray() switch
         {
-            [] when isRetired => "retired by a migration",
+            [] when isRetired && HasReadOnlyPrimary(description) => "retired by a migration",
             [] => $"no {topology.RoleNames.Primary}",
             [var only] => $"{topology.RoleNames.Primary} {only}",
             var several => $"primaries {string.Join(", ", several)}",
@@ -132,10 +133,8 @@ internal static partial class NodeStatus
     /// Reports a topology that was retired by a migration as healthy if all nodes respond. It intentionally has no master, and dependent
     /// apps must be able to start.
     /// </summary>
-    /// <remarks>After a restart, it takes a moment until one of the nodes follows an address outside the topology again.</remarks>
     public static TopologyDescription AsRetired(TopologyDescription observed) =>
-        GetUnresponsiveNodes(observed).Count > 0
-        || !observed.Nodes.Any(node => node.MasterEndpoint is { } master && observed.Nodes.All(other => other.Endpoint != master))
+        GetUnresponsiveNodes(observed).Count > 0 || !HasReadOnlyPrimary(observed)
             ? observed
             : observed with
             {
@@ -162,6 +161,11 @@ internal static partial class NodeStatus
 
     public static string GetName(RedisEndpoint endpoint, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         names.GetValueOrDefault(endpoint) ?? endpoint.ToString();
+
+    /// <summary>Returns whether a node replicates from an address that a migration has set.</summary>
+    /// <remarks>After a restart, all nodes follow the agents' placeholder address until one of them is elected.</remarks>
+    private static bool HasReadOnlyPrimary(TopologyDescription description) => description.Nodes.Any(node =>
+        node.MasterEndpoint is { } master && master != AgentSettings.Nowhere && description.Nodes.All(other => other.Endpoint != master));
 
     [GeneratedRegex(
         @"\b\d{1,3}(\.\d{1,3}){3}:\d{1,5}\b", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

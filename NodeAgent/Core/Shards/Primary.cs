@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
 using RedisLib;
 
 namespace NodeAgent.Core.Shards;
@@ -213,7 +214,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
     }
 
     /// <summary>Returns whether the server follows a server outside the topology. It then stays the source for its own replicas.</summary>
-    private bool IsMigrating(ServerState server) => Rules.SupportsMigration && !server.IsMaster && server.Master != ShardRules.Nowhere
+    private bool IsMigrating(ServerState server) => Rules.SupportsMigration && !server.IsMaster && server.Master != AgentSettings.Nowhere
         && !Followers.Statuses.Any(one => one.Address.IsAt(server.Master));
 
     /// <summary>Lets the server accept writes if that's safe, and returns the reason why it doesn't, or null.</summary>

@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
 using RedisLib;
 
 namespace NodeAgent.Core.Shards;
@@ -9,9 +10,6 @@ internal abstract class ShardRules(Node node)
 {
     /// <summary>The ID of the shard in a topology that has only one.</summary>
     public const string OnlyShard = "main";
-
-    /// <summary>The master of a server that has none. Nothing listens on this port.</summary>
-    public static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
 
     /// <summary>Gets the data nodes of this node's shard.</summary>
     public virtual IReadOnlyList<string> Members => node.Servers;
@@ -50,12 +48,12 @@ internal abstract class ShardRules(Node node)
     public virtual bool CanTakeOver => true;
 
     /// <summary>Gets the commands that turn a former primary into a replica without a master.</summary>
-    public virtual RedisCommand[] DemotionCommands => [ReplicaOf(Nowhere)];
+    public virtual RedisCommand[] DemotionCommands => [ReplicaOf(AgentSettings.Nowhere)];
 
     /// <summary>Gets the settings with which a server can't become a master by itself.</summary>
     public virtual IEnumerable<string> StartSettings =>
     [
-        $"replicaof {Nowhere.Host} {Nowhere.Port}",
+        $"replicaof {AgentSettings.Nowhere.Host} {AgentSettings.Nowhere.Port}",
         $"replica-announce-ip {AnnouncedHost}",
         $"replica-announce-port {node.Host.Address.Port}",
     ];
@@ -93,7 +91,7 @@ internal abstract class ShardRules(Node node)
     public virtual bool IsAttached(Term term, ServerState server) => !server.IsMaster && server.Master == GetEndpoint(term);
 
     /// <summary>Returns the commands that end any replication link, and connect to a term's primary at once.</summary>
-    public virtual RedisCommand[] GetAttachCommands(Term term) => [ReplicaOf(Nowhere), ReplicaOf(GetEndpoint(term))];
+    public virtual RedisCommand[] GetAttachCommands(Term term) => [ReplicaOf(AgentSettings.Nowhere), ReplicaOf(GetEndpoint(term))];
 
     /// <summary>Returns the reason why this node can't be promoted whatever its data, or null.</summary>
     public virtual string? GetPromotionBlocker(IReadOnlyList<NodeStatus> replies, bool isForced) => null;

@@ -1,5 +1,6 @@
 using NodeAgent.Core.Messages;
 using NodeAgent.Core.Nodes;
+using NodeAgent.Core.Settings;
 using RedisLib;
 
 namespace NodeAgent.Core.Shards;
@@ -76,7 +77,7 @@ internal sealed class Standby(Shard shard)
         }
 
         // An operator can also discard a node's own writes by sending it REPLICAOF.
-        if (shard.Copy.HasDiverged && (shard.MustYield || server.Master != ShardRules.Nowhere))
+        if (shard.Copy.HasDiverged && (shard.MustYield || server.Master != AgentSettings.Nowhere))
         {
             await shard.Copy.DiscardAsync();
         }

@@ -34,6 +34,21 @@ public sealed class NodeStatusTests
     public void The_summary_counts_nodes_and_names_the_master() => Assert.Equal(
         "1 of 2 up, primary cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names, isRetired: false));
 
+    [Theory]
+    [InlineData(0, TopologyHealth.Healthy, "1 of 1 up, retired by a migration")]
+    [InlineData(1, TopologyHealth.Unhealthy, "1 of 1 up, no primary")]
+    public void A_retired_topology_is_healthy_only_after_its_agents_have_elected_a_node(int masterPort, TopologyHealth health, string text)
+    {
+        var observed = Describe(TopologyHealth.Unhealthy) with
+        {
+            Masters = [],
+            Nodes = [new(Second, NodeRole.Replica, new("127.0.0.1", masterPort), [], Problem: null)],
+        };
+
+        Assert.Equal(health, NodeStatus.AsRetired(observed).Health);
+        Assert.Equal(text, NodeStatus.GetSummary(Topology, observed, Names, isRetired: true));
+    }
+
     [Fact]
     public void Node_addresses_in_an_error_are_replaced_with_node_names() => Assert.Equal(
         "cache-1 does not follow cache-2, nor does 127.0.0.1:22 or 1.2.3.4",
