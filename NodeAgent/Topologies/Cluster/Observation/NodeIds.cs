@@ -15,6 +15,7 @@ internal sealed class NodeIds(Node node)
     private const string FileName = "node-ids-v1";
 
     private Dictionary<string, string> _names = Parse(node.Host.Files.Read(FileName));
+    private bool _isSaved = true;
 
     /// <summary>Returns the names of the nodes in a view that have one, keyed by ID.</summary>
     public static Dictionary<string, string> GetNames(IReadOnlyList<ClusterNode> view) =>
@@ -30,9 +31,9 @@ internal sealed class NodeIds(Node node)
         ? server
         : server with { Report = server.Report with { Nodes = [.. server.Report.Nodes.Select(Apply)] }, Myself = Apply(server.Myself) };
 
-    /// <summary>Returns whether every node in a view has a name, and every member has an ID.</summary>
+    /// <summary>Returns whether every node in a view has a name, every member has an ID, and the names are saved.</summary>
     public bool IsComplete(IReadOnlyList<ClusterNode> view) =>
-        view.All(entry => entry.IsHandshake || _names.ContainsKey(entry.Id)) && node.Servers.All(_names.ContainsValue);
+        _isSaved && view.All(entry => entry.IsHandshake || _names.ContainsKey(entry.Id)) && node.Servers.All(_names.ContainsValue);
 
     /// <summary>Asks the other agents which node name belongs to each cluster ID, and saves any new names.</summary>
     /// <remarks>An ID that no node lists anymore is dropped when the names are saved.</remarks>
@@ -43,8 +44,12 @@ internal sealed class NodeIds(Node node)
             .DistinctBy(pair => pair.Key).ToDictionary();
         if (names.Keys.Except(_names.Keys).Any())
         {
-            _names = names;
-            await node.Host.Files.SaveAsync(FileName, string.Concat(names.Select(pair => $"{pair.Key} {pair.Value}\n")));
+            (_names, _isSaved) = (names, false);
+        }
+
+        if (!_isSaved)
+        {
+            _isSaved = await node.Host.Files.SaveAsync(FileName, string.Concat(_names.Select(pair => $"{pair.Key} {pair.Value}\n")));
         }
     }
 
