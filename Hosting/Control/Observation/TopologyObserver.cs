@@ -79,15 +79,6 @@ internal sealed class TopologyObserver : IAsyncDisposable
     /// <summary>Supplies the administrator. It's created on first use, so that it doesn't retry nodes that haven't started yet.</summary>
     public void Start(Func<INodeAdministrator> createAdministrator) => _administrator = new(createAdministrator);
 
-    /// <summary>Tells the administrator which data nodes are currently part of the topology.</summary>
-    public void UpdateDataNodes()
-    {
-        lock (_gate)
-        {
-            Administrator.SetDataNodes(_getDataNodes());
-        }
-    }
-
     /// <summary>Returns a description from a poll that starts now.</summary>
     public Task<TopologyDescription> PollAsync(CancellationToken cancellationToken) =>
         _description.PollAsync().WaitAsync(cancellationToken);
@@ -134,6 +125,15 @@ internal sealed class TopologyObserver : IAsyncDisposable
 
     public ValueTask DisposeAsync() =>
         Interlocked.Exchange(ref _administrator, null) is { IsValueCreated: true } created ? created.Value.DisposeAsync() : default;
+
+    /// <summary>Tells the administrator which data nodes are currently part of the topology.</summary>
+    private void UpdateDataNodes()
+    {
+        lock (_gate)
+        {
+            Administrator.SetDataNodes(_getDataNodes());
+        }
+    }
 
     private SharedPoll<NodeSnapshot> GetPoll(RedisEndpoint node) =>
         _nodes.GetOrAdd(node, static (endpoint, self) => new(() => self.ReadNodeAsync(endpoint), self._time), this);

@@ -14,7 +14,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     /// <summary>The time that new nodes have to respond or to copy the data before the attempt is reported as failed.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan ForgetTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ForgetTimeout = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -136,9 +136,16 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
     private async Task WaitUntilForgottenAsync()
     {
         var start = _time.GetTimestamp();
-        while (_time.GetElapsedTime(start) < ForgetTimeout && controller.Description!.Nodes.All(node => node.Role != NodeRole.Unknown)
+        while (controller.Description!.Nodes.All(node => node.Role != NodeRole.Unknown)
             && await controller.Agents.AskAsync(controller.Agents.Coordinator).ConfigureAwait(false) is not { Resize.IsSuccess: true })
         {
+            if (_time.GetElapsedTime(start) > ForgetTimeout)
+            {
+                _warnings.Enqueue(
+                    $"The cluster still lists {string.Join(", ", _leaving)}. See the console log of {controller.Agents.Coordinator}.");
+                return;
+            }
+
             await Task.Delay(PollInterval, _time).ConfigureAwait(false);
         }
     }
@@ -171,7 +178,9 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
         catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
         {
-            // Complete the rollback by removing the new nodes, unless they may still have keys.
+            // Complete the rollback by removing the new nodes, unless they may still have keys. The agents retry a blocked move, so
+            // withdraw it before checking.
+            await WithdrawRequestAsync().ConfigureAwait(false);
             var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
             if (observed is { Health: not TopologyHealth.Unhealthy, OpenSlots: [] }
                 && !resize.Joining.Select(controller.GetEndpoint).Intersect(observed.Masters).Any())
