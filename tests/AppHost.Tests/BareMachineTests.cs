@@ -15,6 +15,7 @@ public sealed partial class BareMachineTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Without_Redis_three_topologies_run_on_RaftNode_and_the_others_report_what_is_missing()
     {
         using var programs = new TemporaryDirectory();

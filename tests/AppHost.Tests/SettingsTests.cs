@@ -8,6 +8,7 @@ namespace AppHost.Tests;
 public sealed partial class SettingsTests
 {
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Only_the_enabled_topologies_start_and_they_have_the_configured_size()
     {
         await using var run = AppHostProcess.Begin(

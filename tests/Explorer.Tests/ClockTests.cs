@@ -58,7 +58,7 @@ public sealed class ClockTests
 
     [Theory]
     [InlineData(false, ExplorerFaults.None)]
-    [InlineData(true, ExplorerFaults.DropRequest)]
+    [NightlyData(true, ExplorerFaults.DropRequest)]
     public Task A_lock_expires_only_if_its_holder_takes_too_long(bool shares, ExplorerFaults faults) => Explore.BugAndFixAsync(
         async (run, isFixed) =>
         {
@@ -142,6 +142,7 @@ public sealed class ClockTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task A_long_wait_for_the_lock_of_a_crashed_actor_is_explored_to_its_end() => Explore.BugAndFixAsync(
         async (run, isFixed) =>
         {

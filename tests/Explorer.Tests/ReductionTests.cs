@@ -37,7 +37,7 @@ public sealed class ReductionTests
 
     [Theory]
     [NightlyData(ExplorerFaults.None, 24, false)]
-    [InlineData(ExplorerFaults.All, 3, false)]
+    [NightlyData(ExplorerFaults.All, 3, false)]
     [InlineData(ExplorerFaults.None, 12, true)]
     [NightlyData(ExplorerFaults.All, 2, true)]
     public async Task Random_programs_have_the_same_outcomes_with_and_without_reduction(ExplorerFaults faults, int programs, bool shares)

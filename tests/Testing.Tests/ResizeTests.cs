@@ -6,6 +6,7 @@ public sealed class ResizeTests
 {
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_test_can_replace_a_shard_and_read_the_warnings_of_a_resize()
     {
         await using var app = await TestApplication.StartAsync(builder =>

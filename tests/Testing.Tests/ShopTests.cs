@@ -35,6 +35,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_test_removes_the_data_volume_and_gets_network_faults()
     {
         var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.Shop_AppHost>(["--DataVolume=shop"]);

@@ -127,6 +127,7 @@ public sealed class PrimaryRecoveryTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_restarted_replica_that_denies_CONFIG_can_still_be_promoted()
     {
         await using var application = await StartAsync(RedisMode.Cluster, topology => topology

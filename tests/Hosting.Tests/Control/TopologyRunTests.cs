@@ -9,19 +9,13 @@ namespace Hosting.Tests.Control;
 /// <summary>Tests topologies that run real servers under the Aspire orchestrator.</summary>
 public sealed class TopologyRunTests
 {
-    public static TheoryData<RedisMode, string> Modes => new()
-    {
-        { RedisMode.MasterReplica, "3 of 3 up, primary cache-1" },
-        { RedisMode.Sentinel, "6 of 6 up, primary cache-1" },
-        { RedisMode.Cluster, "6 of 6 up, primaries cache-1, cache-2, cache-3" },
-    };
-
     [Theory]
-    [MemberData(nameof(Modes))]
+    [InlineData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Sentinel)]
+    [InlineData(RedisMode.Cluster)]
     [Trait("Duration", "Long")]
-    public async Task The_failover_command_completes_after_the_roles_have_changed(RedisMode mode, string summary)
+    public async Task The_failover_command_completes_after_the_roles_have_changed(RedisMode mode)
     {
-        Assert.NotEmpty(summary);
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode));
         var before = await MastersAsync(application);
         var result = await application.ExecuteAsync("cache", "fail-over");
@@ -121,7 +115,9 @@ public sealed class TopologyRunTests
     }
 
     [Theory]
-    [MemberData(nameof(Modes))]
+    [InlineData(RedisMode.MasterReplica, "3 of 3 up, primary cache-1")]
+    [InlineData(RedisMode.Sentinel, "6 of 6 up, primary cache-1")]
+    [NightlyData(RedisMode.Cluster, "6 of 6 up, primaries cache-1, cache-2, cache-3")]
     [Trait("Duration", "Long")]
     public async Task A_topology_whose_nodes_are_all_restarted_is_healthy_again(RedisMode mode, string summary)
     {

@@ -177,10 +177,10 @@ public sealed class CheckTests
     }
 
     [Theory]
-    [InlineData(0.2, 0)]
+    [NightlyData(0.2, 0)]
     [InlineData(1, 0)]
-    [InlineData(4, 8)]
-    [InlineData(10, 47)]
+    [NightlyData(4, 8)]
+    [NightlyData(10, 47)]
     [Trait("Duration", "Long")]
     public void Random_traffic_and_rare_request_failures_raise_no_false_alarm(double meanGap, int maxUnwatched)
     {

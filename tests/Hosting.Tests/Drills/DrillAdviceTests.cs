@@ -10,8 +10,9 @@ public sealed class DrillAdviceTests
 
     [Theory]
     [Trait("Duration", "Long")]
-    [NightlyData("distributed", "IDistributedCache")]
+    [InlineData("distributed", "IDistributedCache")]
     [InlineData("hybrid", "HybridCache")]
+    [Trait("Tier", "Nightly")]
     public async Task Only_the_products_are_suggested_and_the_suggested_code_keeps_them_up(string argument, string library)
     {
         var report = await DrillAsync(

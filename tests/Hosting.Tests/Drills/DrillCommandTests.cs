@@ -75,6 +75,7 @@ public sealed class DrillCommandTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task The_app_is_not_blamed_if_a_drill_server_exits()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api", "subscriber"));

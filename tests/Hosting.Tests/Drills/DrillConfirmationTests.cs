@@ -46,6 +46,7 @@ public sealed class DrillConfirmationTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_worker_is_not_blamed_for_the_queue_that_the_drill_emptied()
     {
         await using var application = await StartAsync();

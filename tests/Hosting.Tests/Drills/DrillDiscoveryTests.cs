@@ -6,6 +6,7 @@ public sealed class DrillDiscoveryTests
 {
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_seeder_finishes_and_the_requests_of_a_front_end_are_found_and_saved()
     {
         await using var application = await DrilledApplication.StartAsync(cache =>

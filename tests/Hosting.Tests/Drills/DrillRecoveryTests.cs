@@ -20,6 +20,7 @@ public sealed class DrillRecoveryTests
     ];
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_drill_resets_data_and_settings_inspects_queues_and_restarts_apps_that_exit()
     {
         using var files = new TemporaryDirectory();

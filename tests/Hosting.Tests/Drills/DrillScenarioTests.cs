@@ -19,6 +19,7 @@ public sealed class DrillScenarioTests
     private static readonly string[] SkippedOnOneServer = ["primary-crash", "node-replacement"];
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_client_with_TLS_receives_the_real_error_of_each_scenario()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AsTopology().WithTls());

@@ -26,6 +26,7 @@ public sealed class StandaloneDrillTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_pass_exits_with_0_despite_a_finished_job_and_an_unrelated_failure()
     {
         var output = await RunAsync(0, $"--drill {ShortDrill} --jobs worker", worker: "true");
@@ -37,6 +38,7 @@ public sealed class StandaloneDrillTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task An_unattended_drill_that_needs_a_confirmation_saves_the_question_and_exits_with_2()
     {
         var output = await RunAsync(2, "--drill --report-directory reports");
@@ -54,14 +56,16 @@ public sealed class StandaloneDrillTests : IDisposable
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("echo $ConnectionStrings__cache; exit 4", "password=***")]
-    [NightlyData("true", "--jobs worker")]
-    [NightlyData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
-    [NightlyData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
+    [InlineData("true", "--jobs worker")]
+    [InlineData("mkdir $SHELL_DIRECTORY/started && exec tail -f /dev/null", "File exists")]
+    [InlineData("echo The HostOptions.BackgroundServiceExceptionBehavior is configured to StopHost.", "background service")]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_that_crashes_before_the_first_fault_exits_with_3(string worker, string reason) =>
         Message.Names(await RunAsync(3, $"--drill {ShortDrill}", worker), "worker exited", reason);
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_signal_ends_the_fault_and_exits_with_2()
     {
         Message.Names(await RunAsync(2, $"--drill {ShortDrill}", signalAt: "Running outage"), "was canceled");

@@ -57,6 +57,7 @@ public sealed class AzureResourceTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_prebuilt_image_gets_the_same_resources_as_a_built_one()
     {
         await _project.PublishAsync(builder =>
@@ -74,6 +75,7 @@ public sealed class AzureResourceTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_managed_instance_keeps_its_size_and_region_until_a_parameter_changes_them()
     {
         static void Add(IDistributedApplicationBuilder builder)
@@ -111,8 +113,8 @@ public sealed class AzureResourceTests : IDisposable
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("raft-password", "raft-1 shop")]
-    [InlineData("raft-raft-secret", "raft-1")]
-    [InlineData("key", "shop")]
+    [NightlyData("raft-raft-secret", "raft-1")]
+    [NightlyData("key", "shop")]
     public async Task A_changed_secret_creates_a_revision_of_exactly_the_apps_that_use_it(string parameter, string expected)
     {
         await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));
@@ -129,6 +131,7 @@ public sealed class AzureResourceTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_changed_setting_creates_a_revision_of_the_nodes_of_its_topology()
     {
         using var changed = new AzdProject();
@@ -179,6 +182,7 @@ public sealed class AzureResourceTests : IDisposable
     /// <summary>A parameter file saved by <c>azd infra gen</c> takes precedence over the parameters in the manifest.</summary>
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_deploys_with_a_saved_parameter_file_that_lacks_the_client_id()
     {
         await _project.PublishAsync(builder => AddNodesAndApp(builder, maxMemory: "100mb"));

@@ -209,6 +209,7 @@ public sealed class AzureSecretTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Another_Azure_resource_gets_the_stored_secret_from_every_machine()
     {
         static void Add(IDistributedApplicationBuilder builder, bool hasDatabase)
@@ -238,6 +239,7 @@ public sealed class AzureSecretTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_secret_that_an_image_build_gets_must_be_the_same_on_every_machine()
     {
         await File.WriteAllTextAsync(Path.Combine(_first.AppHostDirectory, "Dockerfile"), "FROM scratch");

@@ -33,6 +33,7 @@ public sealed class KnownOutcomeTests(FaultyReplication shared)
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task In_100_runs_the_checker_names_exactly_the_lost_and_duplicated_writes()
     {
         await shared.Cache.RecoverAsync();

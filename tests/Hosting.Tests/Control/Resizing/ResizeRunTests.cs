@@ -97,6 +97,7 @@ public sealed class ResizeRunTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_resize_can_be_canceled_and_continues_in_the_next_run_if_the_AppHost_stops()
     {
         IResourceBuilder<RedisClusterResource> Add(IDistributedApplicationBuilder builder) =>

@@ -21,6 +21,7 @@ public sealed class FailoverTraceTests
         AssertTracedAsync($"traced-{mode}".ToLowerInvariant(), mode, phases, executable: null);
 
     [ServerFact(CurrentServers.Valkey)]
+    [Trait("Tier", "Nightly")]
     public Task The_phases_are_also_found_in_the_log_of_Valkey() => AssertTracedAsync(
         "traced-valkey", RedisMode.Cluster, "detection,election:", CurrentServers.Find(CurrentServers.Valkey));
 

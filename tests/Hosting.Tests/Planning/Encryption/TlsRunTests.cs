@@ -14,14 +14,16 @@ public sealed class TlsRunTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
-    public static TheoryData<RedisMode> Modes => [.. Enum.GetValues<RedisMode>()];
-
     [Theory]
-    [MemberData(nameof(Modes))]
+    [InlineData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.Sentinel)]
+    [NightlyData(RedisMode.Cluster)]
+    [InlineData(RedisMode.Raft)]
     public Task Both_clients_use_every_topology_over_tls_as_a_restricted_user(RedisMode mode) =>
         UseAsync([mode], topology => topology.WithRuntime(RedisRuntime.Process));
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task Replication_on_RaftNode_supports_TLS_and_ACL_users() =>
         UseAsync([RedisMode.MasterReplica], topology => topology.WithRaftNode());
 
@@ -62,9 +64,10 @@ public sealed class TlsRunTests
     }
 
     [Theory]
-    [NightlyData(RedisMode.MasterReplica)]
+    [InlineData(RedisMode.MasterReplica)]
     [InlineData(RedisMode.Cluster)]
-    [NightlyData(RedisMode.Raft)]
+    [InlineData(RedisMode.Raft)]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_with_tls_settings_for_other_servers_connects_when_tls_turns_on_automatically(RedisMode mode)
     {
         using var directory = new TemporaryDirectory();

@@ -83,6 +83,7 @@ public sealed class RaftMemberRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_persistent_group_keeps_its_membership_across_runs()
     {
         var folder = Directory.CreateTempSubdirectory("hosting-tests-");

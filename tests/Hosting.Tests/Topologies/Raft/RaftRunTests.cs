@@ -55,6 +55,7 @@ public sealed class RaftRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Leadership_can_be_transferred_to_a_follower_but_not_to_the_current_leader()
     {
         await using var application = await StartStableAsync();
@@ -87,6 +88,7 @@ public sealed class RaftRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_paused_leader_is_replaced_and_resumes_as_a_follower()
     {
         await using var application = await StartAsync();
@@ -135,6 +137,7 @@ public sealed class RaftRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Every_node_takes_a_snapshot_and_the_show_command_lists_all_nodes()
     {
         await using var application = await StartStableAsync();

@@ -31,6 +31,7 @@ public sealed class LogHistoryTests
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public void Corruption_after_a_process_exit_is_either_harmless_or_reported()
     {
         var reported = 0;

@@ -44,6 +44,7 @@ public sealed class ReshardTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_former_replica_that_has_the_epoch_of_a_master_can_become_a_shard()
     {
         await using var servers = await ClusterServers.StartAsync(masters: 2, replicasPerMaster: 0);

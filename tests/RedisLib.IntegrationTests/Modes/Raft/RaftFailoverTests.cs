@@ -23,7 +23,7 @@ public sealed class RaftFailoverTests
 
     [Theory]
     [InlineData(Fault.Kill)]
-    [InlineData(Fault.Pause)]
+    [NightlyData(Fault.Pause)]
     [InlineData(Fault.Transfer)]
     [Trait("Duration", "Long")]
     public async Task Every_increment_counts_once_across_failovers(Fault fault)

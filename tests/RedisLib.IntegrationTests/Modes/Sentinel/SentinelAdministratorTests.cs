@@ -103,6 +103,7 @@ public sealed class SentinelAdministratorTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_failover_waits_for_one_that_is_in_progress()
     {
         await using var servers = await SentinelServers.StartAsync();

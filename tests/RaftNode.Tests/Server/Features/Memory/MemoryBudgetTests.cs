@@ -44,6 +44,7 @@ public sealed class MemoryBudgetTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Fragmentation_lowers_the_data_limit_before_the_container_is_full()
     {
         await using var server = await RaftNodeProcess.StartAsync(
@@ -104,6 +105,7 @@ public sealed class MemoryBudgetTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Many_clients_that_send_large_pipelines_before_they_read_take_turns_and_stay_within_the_budget()
     {
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "128mb");
@@ -116,6 +118,7 @@ public sealed class MemoryBudgetTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_client_that_never_reads_is_disconnected_when_it_keeps_another_pipeline_waiting()
     {
         await using var server = await RaftNodeProcess.StartAsync("--maxmemory", "128mb");
