@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using NodeAgent.Host.Common;
 using NodeAgent.Host.Network;
 using RedisLib;
 using RedisLib.Resp;
@@ -15,6 +16,10 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>The timeout for connecting and receiving a reply. It allows for one TCP retransmission.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>The time for which a TLS connection can keep opening after its request has timed out.</summary>
+    /// <remarks>On a busy machine, a handshake can take longer than a request's timeout. Starting it again would never succeed.</remarks>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly List<Pooled> _idle = [];
     private ServerConnection? _own;
 
@@ -29,10 +34,12 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     public async Task<IReadOnlyList<RespValue>?> SendAsync(RedisEndpoint server, IReadOnlyList<RedisCommand> commands, TimeSpan timeout)
     {
         _ = _idle.RemoveAll(idle => idle.Connection.IsClosed);
-        var pooled = _idle.FindLast(idle => idle.Server == server) ?? new(server, Open(server));
+        var pooled = _idle.FindLast(idle => idle.Server == server) ?? new(server, Open(server), new(HandshakeTimeout));
         _ = _idle.Remove(pooled);
-        var replies = await pooled.Connection.SendAsync(commands, timeout);
-        if (replies is null)
+        var deadline = new Deadline(timeout);
+        var isOpen = await Deadline.WaitAsync(pooled.Connection.Opening, timeout);
+        var replies = isOpen ? await pooled.Connection.SendAsync(commands, deadline.Remaining) : null;
+        if (replies is null && (isOpen || tls is null || pooled.HandshakeDeadline.HasPassed))
         {
             pooled.Connection.Dispose();
             return null;
@@ -81,5 +88,5 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
         }
     }
 
-    private sealed record Pooled(RedisEndpoint Server, ServerConnection Connection);
+    private sealed record Pooled(RedisEndpoint Server, ServerConnection Connection, Deadline HandshakeDeadline);
 }

@@ -28,8 +28,11 @@ internal sealed class ServerConnection : IDisposable
     public ServerConnection(Func<CancellationToken, Task<Stream>> connect, RedisCommand? authenticate, CommandNames names)
     {
         _names = names;
-        _lastWrite = OpenAsync(connect, authenticate);
+        _lastWrite = Opening = OpenAsync(connect, authenticate);
     }
+
+    /// <summary>Gets a task that completes when the connection is authenticated, or has failed.</summary>
+    public Task Opening { get; }
 
     public bool IsClosed { get; private set; }
 

@@ -4,6 +4,7 @@ using System.Text;
 using NodeAgent.Core.Nodes;
 using NodeAgent.Host.Common;
 using RedisLib;
+using RedisLib.Administration;
 using TestServers;
 
 namespace NodeAgent.Tests.Host;
@@ -152,5 +153,26 @@ public sealed class ServerTests
 
         Assert.Equal(isAccepted ? "PONG" : null, await server.QueryAsync("PING"));
         Assert.Equal(!isAccepted, server.Log.Any(line => line.Contains("valid for the host name cache")));
+    }
+
+    [Fact]
+    public async Task A_TLS_handshake_continues_after_its_request_has_timed_out_and_the_request_is_not_sent()
+    {
+        var certificate = TestCertificate.Create("cache");
+        await using var server = new TestServer();
+        server.Environment["TLS_AUTHORITY"] = server.Environment["TLS_CERTIFICATE"] = certificate.Certificate;
+        server.Environment["TLS_KEY"] = certificate.Key;
+        server.Start(["tls-auth-clients no"], usesTls: true);
+        await server.WaitAsync();
+        var before = await CountConnectionsAsync();
+
+        Assert.Null(await server.SendAsync(server.Port, RedisCommand.Create("SET", "late", 1), TimeSpan.Zero));
+
+        await Eventually.Is(async () => await CountConnectionsAsync() == before + 1);
+        Assert.Equal(0, (await server.SendAsync(server.Port, RedisCommand.Create("EXISTS", "late")))![0].AsInt64());
+        Assert.Equal(before + 1, await CountConnectionsAsync());
+
+        async Task<long> CountConnectionsAsync() =>
+            InfoReply.Parse((await server.QueryAsync("INFO", "stats"))!).GetNumber("total_connections_received");
     }
 }

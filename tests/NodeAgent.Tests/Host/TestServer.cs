@@ -68,8 +68,8 @@ internal sealed class TestServer : IAsyncDisposable
         _loop.RunAsync(() => _server!.Client.SendAsync(commands, timeout));
 
     /// <summary>Sends a command on a pooled connection.</summary>
-    public Task<IReadOnlyList<RespValue>?> SendAsync(int port, RedisCommand command) =>
-        _loop.RunAsync(() => _server!.Client.SendAsync(new("127.0.0.1", port), [command], Eventually.DefaultDeadline));
+    public Task<IReadOnlyList<RespValue>?> SendAsync(int port, RedisCommand command, TimeSpan? timeout = null) =>
+        _loop.RunAsync(() => _server!.Client.SendAsync(new("127.0.0.1", port), [command], timeout ?? Eventually.DefaultDeadline));
 
     public Task<bool> ProbeAsync() => _loop.RunAsync(() => _server!.Client.ProbeAsync(IPAddress.Loopback, Port));
 
