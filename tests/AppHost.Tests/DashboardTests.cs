@@ -68,10 +68,10 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Theory]
-    [InlineData("master-replica")]
-    [InlineData("sentinel")]
+    [NightlyData("master-replica")]
+    [NightlyData("sentinel")]
     [InlineData("cluster")]
-    [InlineData("raft")]
+    [NightlyData("raft")]
     [InlineData("raft-node")]
     [Trait("Duration", "Long")]
     public async Task A_request_trace_shows_the_command_and_the_node_that_served_it(string mode)
@@ -124,6 +124,7 @@ public sealed class DashboardTests(SharedRun run)
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task RaftNode_exports_its_own_metrics()
     {
         using var api = run.AppHost.CreateApiClient();
@@ -249,6 +250,7 @@ public sealed class DashboardTests(SharedRun run)
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_spare_node_joins_the_group_and_leaves_it_and_the_page_shows_it()
     {
         const string spare = "raft-4";
@@ -272,6 +274,7 @@ public sealed class DashboardTests(SharedRun run)
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task The_dashboard_shows_a_partitioned_leader_being_replaced_and_healed()
     {
         var dashboard = await DashboardPage.OpenAsync(run.Browser, run.AppHost.DashboardLogin);

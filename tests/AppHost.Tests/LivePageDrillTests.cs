@@ -14,6 +14,7 @@ public sealed class LivePageDrillTests
     private const float DrillTimeout = 600_000;
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task One_click_shows_that_an_outage_makes_users_wait_for_seconds_only_without_the_fix()
     {
         await using var browser = await Browser.StartAsync();

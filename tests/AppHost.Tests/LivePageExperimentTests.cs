@@ -8,6 +8,7 @@ namespace AppHost.Tests;
 public sealed class LivePageExperimentTests
 {
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task One_click_shows_that_only_Raft_keeps_every_write_when_the_primary_is_partitioned()
     {
         await using var appHost = await AppHostProcess.StartAsync("--Topologies:Defaults:Runtime=Process");
@@ -23,8 +24,9 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
         await page.EvaluateAsync("document.getElementById('topologies').scrollIntoView()");
 
-        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none", new() { Timeout = 90_000 });
-        await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4");
+        // Check the whole section first, so that a failure shows the error of each topology.
+        await Expect(page.Locator("#experiment")).ToContainTextAsync("raft lost none", new() { Timeout = 90_000 });
+        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("3 of 4");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");

@@ -36,6 +36,7 @@ public sealed class RedisLibTests
     });
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task Actors_can_share_a_connection() => Explore.BugAndFixAsync(async (run, isFixed) =>
     {
         var cache = await CreateAsync<IDistributedCache>(run);
@@ -78,6 +79,7 @@ public sealed class RedisLibTests
     [InlineData("remove")]
     [InlineData("tag")]
     [InlineData("set")]
+    [Trait("Tier", "Nightly")]
     public async Task No_hybrid_cache_returns_a_value_from_before_a_change(string change)
     {
         var result = await RedisExplorer.ExploreAsync(

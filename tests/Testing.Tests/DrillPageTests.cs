@@ -10,7 +10,6 @@ public sealed class DrillPageTests
 {
     [Fact]
     [Trait("Duration", "Long")]
-    [Trait("Tier", "Nightly")]
     public async Task The_live_page_fills_in_a_drill_and_the_saved_report_shows_the_same_finding_and_chart()
     {
         using var reports = new TemporaryDirectory();

@@ -11,6 +11,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 {
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Orders_are_taken_again_soon_after_the_death_of_the_master()
     {
         await using var shop = await TestApplication.StartAsync(app =>

@@ -101,8 +101,9 @@ public sealed class EarlierDataTests : IDisposable
     }
 
     [Theory]
-    [NightlyData(true)]
+    [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Nightly")]
     public async Task A_cluster_primary_outranks_its_predecessor(bool hasPredecessorSteppedDown)
     {
         const string ShardKey = "{bbb}origin";

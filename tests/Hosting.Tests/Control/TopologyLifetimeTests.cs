@@ -89,6 +89,7 @@ public sealed class TopologyLifetimeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Persistent_sentinels_monitor_the_master_from_the_previous_run()
     {
         await using (var first = await StartPersistentAsync(builder => builder.AddRedisSentinel("cache")))

@@ -128,6 +128,7 @@ public sealed class TopologyRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_topology_whose_nodes_are_all_stopped_is_stopped_and_can_be_started()
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, RedisMode.Sentinel));

@@ -177,11 +177,12 @@ public sealed class CheckTests
     }
 
     [Theory]
-    [NightlyData(0.2, 0)]
+    [InlineData(0.2, 0)]
     [InlineData(1, 0)]
-    [NightlyData(4, 8)]
-    [NightlyData(10, 47)]
+    [InlineData(4, 8)]
+    [InlineData(10, 47)]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public void Random_traffic_and_rare_request_failures_raise_no_false_alarm(double meanGap, int maxUnwatched)
     {
         var outcomes = Enumerable.Range(0, 100).Select(seed =>

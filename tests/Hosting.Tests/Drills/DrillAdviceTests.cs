@@ -34,6 +34,7 @@ public sealed class DrillAdviceTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_session_that_fails_behind_successful_responses_is_a_warning()
     {
         var report = await DrillAsync([("shop", ["session"])], ["/cart"], DrillScenario.FullMemory);

@@ -11,6 +11,7 @@ public sealed class DrillCommandTests
 {
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Bad_input_is_rejected_and_a_canceled_drill_restores_the_app()
     {
         await using var application = await DrilledApplication.StartAsync(cache =>

@@ -32,6 +32,7 @@ public sealed class DrillDiscoveryTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task An_app_behind_a_login_does_not_pass_on_its_subscription_alone()
     {
         await using var application = await DrilledApplication.StartAsync(cache => cache.AsProcess().AddOrders("api", "backplane"));

@@ -15,7 +15,8 @@ public sealed class LocalCacheTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData("hybrid")]
-    [NightlyData("fusion")]
+    [InlineData("fusion")]
+    [Trait("Tier", "Nightly")]
     public async Task Reads_reach_Redis_until_the_switch_is_disposed_and_a_cache_without_Redis_keeps_its_entries(string library)
     {
         IResource[] apps = [];

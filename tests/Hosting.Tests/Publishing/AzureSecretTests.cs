@@ -91,6 +91,7 @@ public sealed class AzureSecretTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_replaced_value_is_rejected_unless_it_is_forced_and_a_code_works_once()
     {
         await PublishAsync(AddGroup);
@@ -110,7 +111,7 @@ public sealed class AzureSecretTests : IDisposable
 
     [Theory]
     [Trait("Duration", "Long")]
-    [InlineData(false)]
+    [NightlyData(false)]
     [InlineData(true)]
     public async Task Nodes_that_were_deployed_without_the_store_keep_their_secrets(bool isLastDeployer)
     {
@@ -163,6 +164,7 @@ public sealed class AzureSecretTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_deployment_without_a_secret_leaves_it_in_the_store()
     {
         await _first.PublishAsync(AddGroup);

@@ -204,8 +204,8 @@ public sealed class PropagationTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [NightlyData(3)]
+    [NightlyData(4)]
     [Trait("Duration", "Long")]
     public void Replaying_propagated_commands_produces_the_same_data(int seed)
     {

@@ -244,6 +244,7 @@ public sealed class WriteCheckTests(FaultyReplication shared) : IAsyncLifetime
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task Faults_that_replace_no_master_lose_nothing_and_an_invented_ID_is_reported()
     {
         var (delay, duration) = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(500));

@@ -14,6 +14,7 @@ public sealed class ServerMetricsTests
     public Task The_metrics_match_Redis() => AssertMetricsAsync("measured-redis", (builder, name) => builder.AddRedisServer(name));
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public Task The_metrics_match_RaftNode() => AssertMetricsAsync("measured-raftnode", (builder, name) => builder.AddRaftNodeServer(name));
 
     [ServerFact(CurrentServers.Redis)]

@@ -65,9 +65,10 @@ public sealed class MinReplicasTests
 
     [Theory]
     [InlineData(RedisMode.MasterReplica, true)]
-    [NightlyData(RedisMode.Sentinel, false)]
-    [NightlyData(RedisMode.Cluster, false)]
+    [InlineData(RedisMode.Sentinel, false)]
+    [InlineData(RedisMode.Cluster, false)]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task After_a_planned_failover_a_master_without_replicas_still_rejects_writes(RedisMode mode, bool onRaftNode)
     {
         await using var application = await Kit.StartAsync(builder =>

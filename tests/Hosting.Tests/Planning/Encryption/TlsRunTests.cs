@@ -29,6 +29,7 @@ public sealed class TlsRunTests
 
     [ContainerFact]
     [Trait("Needs", "Containers")]
+    [Trait("Tier", "Nightly")]
     public Task Containers_support_TLS_and_ACL_users() => UseAsync([RedisMode.Sentinel, RedisMode.Cluster], topology =>
         topology.WithDeveloperCertificate().WithRuntime(RedisRuntime.Container).WithTestImage());
 

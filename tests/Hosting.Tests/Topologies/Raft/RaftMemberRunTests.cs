@@ -10,6 +10,7 @@ public sealed class RaftMemberRunTests
 {
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_spare_node_does_not_affect_health_and_can_be_added_as_a_voter()
     {
         await using var application = await StartAsync(spareNodes: 1);
@@ -32,6 +33,7 @@ public sealed class RaftMemberRunTests
 
     [Fact]
     [Trait("Duration", "Long")]
+    [Trait("Tier", "Nightly")]
     public async Task A_removed_leader_transfers_leadership_and_can_rejoin_with_a_new_ID()
     {
         await using var application = await StartAsync();

@@ -59,8 +59,9 @@ public sealed class ForcedFailoverRunTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(RedisMode.Sentinel)]
-    [NightlyData(RedisMode.Cluster)]
-    [NightlyData(RedisMode.Raft)]
+    [InlineData(RedisMode.Cluster)]
+    [InlineData(RedisMode.Raft)]
+    [Trait("Tier", "Nightly")]
     public async Task Other_topologies_reject_a_failover_while_the_primary_is_partitioned(RedisMode mode)
     {
         await using var application = await TestApplication.StartAsync(builder => TestTopologies.Add(builder, mode).WithFaultInjection());

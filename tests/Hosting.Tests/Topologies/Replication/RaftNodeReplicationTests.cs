@@ -12,6 +12,7 @@ public sealed class RaftNodeReplicationTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task Data_survives_planned_and_forced_failovers_a_restart_and_a_switch_to_Redis()
     {
         using var data = new TemporaryDirectory();

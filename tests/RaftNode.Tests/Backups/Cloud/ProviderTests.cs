@@ -23,9 +23,9 @@ public sealed class ProviderTests : IAsyncLifetime
 
     [Theory]
     [InlineData("Content-MD5", "AWS_REQUEST_CHECKSUM_CALCULATION=")]
-    [InlineData("x-amz-checksum-crc32", "AWS_REQUEST_CHECKSUM_CALCULATION=when_supported")]
+    [NightlyData("x-amz-checksum-crc32", "AWS_REQUEST_CHECKSUM_CALCULATION=when_supported")]
     [InlineData("x-amz-server-side-encryption", "AWS_S3_SSE=AES256")]
-    [InlineData("x-amz-server-side-encryption-aws-kms-key-id", "AWS_S3_SSE_KMS_KEY_ID=alias/backups")]
+    [NightlyData("x-amz-server-side-encryption-aws-kms-key-id", "AWS_S3_SSE_KMS_KEY_ID=alias/backups")]
     public async Task Uploads_have_the_header_that_Object_Lock_or_a_bucket_policy_requires(string header, string variable)
     {
         _cloud.Set(variable);
@@ -47,6 +47,7 @@ public sealed class ProviderTests : IAsyncLifetime
     [Theory]
     [InlineData("PathStyleDomainForbidden", "")]
     [InlineData("AccessDenied", "false")]
+    [Trait("Tier", "Nightly")]
     public async Task Virtual_hosted_requests_are_used_if_the_provider_requires_them(string code, string forcePathStyle)
     {
         _cloud.Set($"AWS_ENDPOINT_URL=http://{MockCloud.StoreHost}", $"AWS_S3_FORCE_PATH_STYLE={forcePathStyle}");
@@ -67,6 +68,7 @@ public sealed class ProviderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_private_CA_is_named_as_the_cause_until_the_bundle_has_it()
     {
         using var other = new Certificates();
@@ -114,6 +116,7 @@ public sealed class ProviderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Nightly")]
     public async Task A_snapshot_that_stays_unreadable_is_replaced()
     {
         await using var leader = await _cloud.StartLeaderAsync("s3");

@@ -13,8 +13,8 @@ public sealed class SnapshotTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [NightlyData(3)]
+    [NightlyData(4)]
     [Trait("Duration", "Long")]
     public void A_snapshot_captures_the_data_at_its_start_despite_concurrent_writes(int seed)
     {

@@ -70,7 +70,8 @@ public sealed class StartupRunTests
     [Theory]
     [Trait("Duration", "Long")]
     [InlineData(RedisMode.Sentinel)]
-    [NightlyData(RedisMode.Raft)]
+    [InlineData(RedisMode.Raft)]
+    [Trait("Tier", "Nightly")]
     public async Task Persistent_nodes_outlive_the_AppHost_and_restart_when_a_setting_changes(RedisMode mode)
     {
         using var directory = new TemporaryDirectory();
