@@ -33,13 +33,11 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>Sends a pipeline to any server, on a connection that nothing else is using.</summary>
     public async Task<IReadOnlyList<RespValue>?> SendAsync(RedisEndpoint server, IReadOnlyList<RedisCommand> commands, TimeSpan timeout)
     {
-        _ = _idle.RemoveAll(idle => idle.Connection.IsClosed);
-        var pooled = _idle.FindLast(idle => idle.Server == server) ?? new(server, Open(server), new(HandshakeTimeout));
-        _ = _idle.Remove(pooled);
+        var pooled = Take(server);
         var deadline = new Deadline(timeout);
-        var isOpen = await Deadline.WaitAsync(pooled.Connection.Opening, timeout);
-        var replies = isOpen ? await pooled.Connection.SendAsync(commands, deadline.Remaining) : null;
-        if (replies is null && (isOpen || tls is null || pooled.HandshakeDeadline.HasPassed))
+        var canSend = await Deadline.WaitAsync(pooled.Connection.Opening, timeout) && !deadline.HasPassed;
+        var replies = canSend ? await pooled.Connection.SendAsync(commands, deadline.Remaining) : null;
+        if (replies is null && (canSend || tls is null))
         {
             pooled.Connection.Dispose();
             return null;
@@ -69,6 +67,18 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>Closes the connection to this node's server after an exit. A process that the server forked can keep it open.</summary>
     public void Disconnect() => _own?.Dispose();
 
+    /// <summary>Removes a connection from the pool, or opens one. An open connection is preferred to one that is still opening.</summary>
+    private Pooled Take(RedisEndpoint server)
+    {
+        _idle.FindAll(idle => !idle.IsOpen && idle.HandshakeDeadline.HasPassed).ForEach(stalled => stalled.Connection.Dispose());
+        _ = _idle.RemoveAll(idle => idle.Connection.IsClosed);
+        var pooled = _idle.FindLast(idle => idle.Server == server && idle.IsOpen)
+            ?? _idle.FindLast(idle => idle.Server == server)
+            ?? new(server, Open(server), new(HandshakeTimeout));
+        _ = _idle.Remove(pooled);
+        return pooled;
+    }
+
     private ServerConnection Open(RedisEndpoint server) => new(token => ConnectAsync(server, token), authenticate, names);
 
     private async Task<Stream> ConnectAsync(RedisEndpoint server, CancellationToken cancellationToken)
@@ -88,5 +98,8 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
         }
     }
 
-    private sealed record Pooled(RedisEndpoint Server, ServerConnection Connection, Deadline HandshakeDeadline);
+    private sealed record Pooled(RedisEndpoint Server, ServerConnection Connection, Deadline HandshakeDeadline)
+    {
+        public bool IsOpen => Connection.Opening.IsCompleted;
+    }
 }
