@@ -64,7 +64,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
             await WaitForVoteAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        await RemoveNodesAsync().ConfigureAwait(false);
+        await RemoveNodesAsync(cancellationToken).ConfigureAwait(false);
         DetectFailovers(await controller.PollAsync(CancellationToken.None).ConfigureAwait(false));
     }
 
@@ -112,8 +112,9 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         before.MasterEndpoint is not { } former || observed.Masters.Contains(former)
         || (_leaving.Contains(controller.GetName(former)) && !_leaving.Contains(controller.GetName(before.Endpoint)));
 
-    /// <summary>Removes and stops the leaving nodes. This can't be canceled, because removed nodes must not keep running.</summary>
-    private async Task RemoveNodesAsync()
+    /// <summary>Removes and stops the leaving nodes.</summary>
+    /// <remarks>Canceling ends only the wait for a cluster to forget them, because removed nodes must not keep running.</remarks>
+    private async Task RemoveNodesAsync(CancellationToken cancellationToken)
     {
         foreach (var node in Leaving)
         {
@@ -128,15 +129,18 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         await StopNodesAsync().ConfigureAwait(false);
         BeginStep("updating the node lists");
         await controller.WaitForSentinelsAsync(CancellationToken.None).ConfigureAwait(false);
-        await (plan.Shape.Masters > 1 && _leaving is [_, ..] ? WaitUntilForgottenAsync() : Task.CompletedTask).ConfigureAwait(false);
+        if (plan.Shape.Masters > 1 && _leaving is [_, ..])
+        {
+            await WaitUntilForgottenAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits a limited time for the cluster to forget the removed nodes.</summary>
     /// <remarks>The cluster forgets nodes only while all members are running, so the wait also ends if a member is down.</remarks>
-    private async Task WaitUntilForgottenAsync()
+    private async Task WaitUntilForgottenAsync(CancellationToken cancellationToken)
     {
         var start = _time.GetTimestamp();
-        while (controller.Description!.Nodes.All(node => node.Role != NodeRole.Unknown)
+        while (!cancellationToken.IsCancellationRequested && controller.Description!.Nodes.All(node => node.Role != NodeRole.Unknown)
             && await controller.Agents.AskAsync(controller.Agents.Coordinator).ConfigureAwait(false) is not { Resize.IsSuccess: true })
         {
             if (_time.GetElapsedTime(start) > ForgetTimeout)
@@ -146,7 +150,7 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
                 return;
             }
 
-            await Task.Delay(PollInterval, _time).ConfigureAwait(false);
+            await Task.Delay(PollInterval, _time, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -178,16 +182,14 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         }
         catch (RedisAdministrationException failure) when (failure.IsPermanent && resize.Joining.Count > 0)
         {
-            // Complete the rollback by removing the new nodes, unless they may still have keys. The agents retry a blocked move, so
-            // withdraw it before checking.
-            await WithdrawRequestAsync().ConfigureAwait(false);
+            // Complete the rollback by removing the new nodes, unless they may still have keys.
             var observed = await controller.PollAsync(cancellationToken).ConfigureAwait(false);
             if (observed is { Health: not TopologyHealth.Unhealthy, OpenSlots: [] }
                 && !resize.Joining.Select(controller.GetEndpoint).Intersect(observed.Masters).Any())
             {
                 _leaving = resize.Joining;
                 controller.Agents.Request(new([], _leaving, Shards: null));
-                await RemoveNodesAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await RemoveNodesAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             throw;
