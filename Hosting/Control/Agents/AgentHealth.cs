@@ -1,4 +1,5 @@
 using NodeAgent.Core.Messages;
+using NodeAgent.Core.Settings;
 using RedisLib;
 using RedisLib.Administration;
 
@@ -14,9 +15,6 @@ internal sealed class AgentHealth(
     /// <summary>The end of the problem text of a node that can be demoted.</summary>
     public const string DemoteRemedy = "Run the 'demote' command on it to make it a replica, which discards the writes that only it has";
 
-    /// <summary>The master that an agent gives its server while it knows no primary.</summary>
-    private static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
-
     /// <summary>Merges the agents' reports into the observed topology.</summary>
     /// <param name="observed">What the servers have reported.</param>
     /// <param name="wait">The text that says what the topology is waiting for, or null.</param>
@@ -27,7 +25,7 @@ internal sealed class AgentHealth(
         var nodes = observed.Nodes.Select(node => node with
         {
             Problem = FindProblem(node),
-            MasterEndpoint = node.MasterEndpoint != Nowhere ? node.MasterEndpoint
+            MasterEndpoint = node.MasterEndpoint != AgentSettings.Nowhere ? node.MasterEndpoint
                 : agents.GetValueOrDefault(node.Endpoint)?.Copy?.Source is { } source && findNode(source) != node.Endpoint
                     ? findNode(source)
                 : null,

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using NodeAgent.Core.Settings;
 using RedisLib;
 using RedisLib.Administration;
 using RedisTopologies.Hosting.Model;
@@ -163,9 +162,9 @@ internal static partial class NodeStatus
         names.GetValueOrDefault(endpoint) ?? endpoint.ToString();
 
     /// <summary>Returns whether a node replicates from an address that a migration has set.</summary>
-    /// <remarks>After a restart, all nodes follow the agents' placeholder address until one of them is elected.</remarks>
+    /// <remarks>After a restart, none does until the agents have elected one.</remarks>
     private static bool HasReadOnlyPrimary(TopologyDescription description) => description.Nodes.Any(node =>
-        node.MasterEndpoint is { } master && master != AgentSettings.Nowhere && description.Nodes.All(other => other.Endpoint != master));
+        node.MasterEndpoint is { } master && description.Nodes.All(other => other.Endpoint != master));
 
     [GeneratedRegex(
         @"\b\d{1,3}(\.\d{1,3}){3}:\d{1,5}\b", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -24,6 +24,11 @@ internal sealed class HostedMigration(
     /// <summary>The name of the resource property that shows the progress.</summary>
     public const string ProgressName = "migration.progress";
 
+    /// <summary>The time for the agents of a retired topology to elect a node after a restart.</summary>
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
     private bool _isRunning;
 
     private RedisTopologyResource Target => topology.Resource;
@@ -133,7 +138,7 @@ internal sealed class HostedMigration(
     private async Task<string> MigrateAsync(MigrationContext run, CancellationToken cancellationToken)
     {
         var (migration, from, to) = run;
-        var phase = await migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
+        var phase = await ReadSettledPhaseAsync(run, cancellationToken).ConfigureAwait(false);
         if (phase is MigrationPhase.Apart or MigrationPhase.TargetRetired && to == source && !File.Exists(RecordPath))
         {
             // A target without a data directory starts empty, in which case the source has the only copy of the data.
@@ -163,6 +168,25 @@ internal sealed class HostedMigration(
             }
 
             throw;
+        }
+    }
+
+    /// <summary>Reads the migration's phase, after waiting for a retired destination that has just restarted.</summary>
+    /// <remarks>Until its agents have elected a node, the destination looks like an unrelated server that has data.</remarks>
+    private async Task<MigrationPhase> ReadSettledPhaseAsync(MigrationContext run, CancellationToken cancellationToken)
+    {
+        var time = topology.Services.Time;
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            var phase = await run.Migration.ReadPhaseAsync(cancellationToken).ConfigureAwait(false);
+            if (phase != MigrationPhase.Apart || GetPlan(run.To) is not { Membership.IsRetired: true }
+                || time.GetElapsedTime(start) > ElectionTimeout)
+            {
+                return phase;
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
     }
 

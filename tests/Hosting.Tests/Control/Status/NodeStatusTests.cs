@@ -35,14 +35,14 @@ public sealed class NodeStatusTests
         "1 of 2 up, primary cache-2", NodeStatus.GetSummary(Topology, Describe(TopologyHealth.Degraded), Names, isRetired: false));
 
     [Theory]
-    [InlineData(0, TopologyHealth.Healthy, "1 of 1 up, retired by a migration")]
-    [InlineData(1, TopologyHealth.Unhealthy, "1 of 1 up, no primary")]
-    public void A_retired_topology_is_healthy_only_after_its_agents_have_elected_a_node(int masterPort, TopologyHealth health, string text)
+    [InlineData(true, TopologyHealth.Healthy, "1 of 1 up, retired by a migration")]
+    [InlineData(false, TopologyHealth.Unhealthy, "1 of 1 up, no primary")]
+    public void A_retired_topology_is_healthy_only_after_its_agents_have_elected_a_node(bool isElected, TopologyHealth health, string text)
     {
         var observed = Describe(TopologyHealth.Unhealthy) with
         {
             Masters = [],
-            Nodes = [new(Second, NodeRole.Replica, new("127.0.0.1", masterPort), [], Problem: null)],
+            Nodes = [new(Second, NodeRole.Replica, isElected ? new("127.0.0.1", 0) : null, [], Problem: null)],
         };
 
         Assert.Equal(health, NodeStatus.AsRetired(observed).Health);
