@@ -154,8 +154,13 @@ public sealed class PrimaryRecoveryTests
         await Task.WhenAll(primaries.Select(node => application.ExecuteAsync(node, CommandNames.Kill)));
         await application.ExecuteAsync(Primary, KnownResourceCommands.StartCommand);
 
-        await Eventually.Is(async () =>
-            (await application.RunAsync(Primary, "CLUSTER", "INFO")).AsString().Contains("cluster_state:ok", StringComparison.Ordinal));
+        await Eventually.Is(
+            async () =>
+            {
+                Assert.Contains("cluster_state:ok", (await application.RunAsync(Primary, "CLUSTER", "INFO")).AsString().Split("\r\n"));
+                return true;
+            },
+            TimeSpan.FromMinutes(1));
         await AssertRejectsWritesAsync(application, Primary);
 
         await application.ExecuteAsync("cache-2", KnownResourceCommands.StartCommand);

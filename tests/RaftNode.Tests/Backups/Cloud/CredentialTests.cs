@@ -34,7 +34,7 @@ public sealed class CredentialTests : IAsyncLifetime
     [InlineData("s3", "/eu-north-1/s3/", "AWS_PROFILE=source")]
     [InlineData("s3", "Credential=assumed-role/", "AWS_PROFILE=role")]
     [InlineData("azure", ".managed.")]
-    [NightlyData("azure", ".managed-user.", "AZURE_CLIENT_ID=-user")]
+    [InlineData("azure", ".managed-user.", "AZURE_CLIENT_ID=-user")]
     [InlineData("azure", ".app-service.", "IDENTITY_ENDPOINT={http}/app-service", $"IDENTITY_HEADER={MockIdentity.PlatformToken}")]
     [InlineData("azure", ".workload.", "AZURE_TENANT_ID=tenant", "AZURE_CLIENT_ID=app", "AZURE_FEDERATED_TOKEN_FILE={token}")]
     [InlineData(
@@ -67,7 +67,7 @@ public sealed class CredentialTests : IAsyncLifetime
 
     [Theory]
     [InlineData("s3", "EC2 Instance Metadata")]
-    [NightlyData("azure", "ManagedIdentityCredential")]
+    [InlineData("azure", "ManagedIdentityCredential")]
     public async Task Without_credentials_the_error_names_the_sources_that_were_tried(string scheme, string source)
     {
         _cloud.Identity.HasMachineIdentity = false;

@@ -36,6 +36,9 @@ internal sealed class MockIdentity
             "/app-service" => request.Headers["X-IDENTITY-HEADER"] == PlatformToken ? (200, AzureJson("app-service")) : (401, ""),
             "/tenant/oauth2/v2.0/token" when form["client_assertion"] == PlatformToken => (200, AzureJson("workload")),
             "/tenant/oauth2/v2.0/token" when form["client_secret"] == PlatformToken => (200, AzureJson("service-principal")),
+
+            // Azure rejects any request that lacks this header. The SDK's probe expects that, and would retry a 404 for almost a minute.
+            var path when path.StartsWith("/metadata/", StringComparison.Ordinal) && !request.Headers.ContainsKey("Metadata") => (400, ""),
             var path when path.StartsWith("/latest/", StringComparison.Ordinal) || path.StartsWith("/metadata/", StringComparison.Ordinal)
                 => (404, ""),
             _ => null,
