@@ -24,9 +24,10 @@ public sealed class LivePageExperimentTests
         await Expect(page.Locator(".lane .mark").First).ToBeAttachedAsync();
         await page.EvaluateAsync("document.getElementById('topologies').scrollIntoView()");
 
-        // Check the whole section first, so that a failure shows the error of each topology.
+        // Wait on the whole section, so that the failure message includes each topology's error.
         await Expect(page.Locator("#experiment")).ToContainTextAsync("raft lost none", new() { Timeout = 90_000 });
-        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("3 of 4");
+        await Expect(page.Locator("#verdict.error")).ToContainTextAsync("raft lost none");
+        await Expect(page.Locator("#verdict")).ToContainTextAsync("3 of 4");
         await Expect(page.Locator(".lane .outcome.lost")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.error")).ToHaveCountAsync(3);
         await Expect(page.Locator(".outcome-pill.success")).ToHaveTextAsync("0 lost");

@@ -126,7 +126,7 @@ internal sealed class TopologyObserver : IAsyncDisposable
     public ValueTask DisposeAsync() =>
         Interlocked.Exchange(ref _administrator, null) is { IsValueCreated: true } created ? created.Value.DisposeAsync() : default;
 
-    /// <summary>Tells the administrator which data nodes are currently part of the topology.</summary>
+    /// <summary>Updates the list of data nodes that <see cref="Administrator"/> queries.</summary>
     private void UpdateDataNodes()
     {
         lock (_gate)

@@ -112,8 +112,8 @@ internal sealed class ResizeRun(TopologyPlan plan, PendingResize resize, Topolog
         before.MasterEndpoint is not { } former || observed.Masters.Contains(former)
         || (_leaving.Contains(controller.GetName(former)) && !_leaving.Contains(controller.GetName(before.Endpoint)));
 
-    /// <summary>Removes and stops the leaving nodes.</summary>
-    /// <remarks>Canceling ends only the wait for a cluster to forget them, because removed nodes must not keep running.</remarks>
+    /// <summary>Removes the nodes in <see cref="Leaving"/> from the topology and stops them.</summary>
+    /// <remarks>The nodes are stopped even if the operation is canceled. Cancellation only skips the wait for CLUSTER FORGET.</remarks>
     private async Task RemoveNodesAsync(CancellationToken cancellationToken)
     {
         foreach (var node in Leaving)

@@ -161,8 +161,8 @@ internal static partial class NodeStatus
     public static string GetName(RedisEndpoint endpoint, IReadOnlyDictionary<RedisEndpoint, string> names) =>
         names.GetValueOrDefault(endpoint) ?? endpoint.ToString();
 
-    /// <summary>Returns whether a node replicates from an address that a migration has set.</summary>
-    /// <remarks>After a restart, none does until the agents have elected one.</remarks>
+    /// <summary>Returns whether any node replicates from an address outside the topology.</summary>
+    /// <remarks>A migration uses such an address to make the primary read-only. After a restart, an election must finish first.</remarks>
     private static bool HasReadOnlyPrimary(TopologyDescription description) => description.Nodes.Any(node =>
         node.MasterEndpoint is { } master && description.Nodes.All(other => other.Endpoint != master));
 

@@ -24,7 +24,7 @@ internal sealed class HostedMigration(
     /// <summary>The name of the resource property that shows the progress.</summary>
     public const string ProgressName = "migration.progress";
 
-    /// <summary>The time for the agents of a retired topology to elect a node after a restart.</summary>
+    /// <summary>The maximum time to wait for a retired topology to elect a primary after a restart.</summary>
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -171,8 +171,8 @@ internal sealed class HostedMigration(
         }
     }
 
-    /// <summary>Reads the migration's phase, after waiting for a retired destination that has just restarted.</summary>
-    /// <remarks>Until its agents have elected a node, the destination looks like an unrelated server that has data.</remarks>
+    /// <summary>Reads the migration phase. If the destination is a retired topology, waits for it to elect a primary first.</summary>
+    /// <remarks>During the election, the destination doesn't appear to be retired, so its old data would block the migration.</remarks>
     private async Task<MigrationPhase> ReadSettledPhaseAsync(MigrationContext run, CancellationToken cancellationToken)
     {
         var time = topology.Services.Time;

@@ -34,7 +34,7 @@ internal sealed record AgentSettings
     /// <summary>How long after its last message a closed connection counts as an exit. Firewalls also close idle connections.</summary>
     public static readonly TimeSpan ExitEvidenceTime = TimeSpan.FromSeconds(15);
 
-    /// <summary>The master of a server that has none. Nothing listens on this port.</summary>
+    /// <summary>The placeholder address from which a server replicates while no primary is known. Nothing listens on it.</summary>
     public static readonly RedisEndpoint Nowhere = new("127.0.0.1", 1);
 
     public required NodeKind Kind { get; init; }

@@ -16,8 +16,8 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>The timeout for connecting and receiving a reply. It allows for one TCP retransmission.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time for which a TLS connection can keep opening after its request has timed out.</summary>
-    /// <remarks>On a busy machine, a handshake can take longer than a request's timeout. Starting it again would never succeed.</remarks>
+    /// <summary>The maximum time to establish a TLS connection. The handshake continues even if its request times out.</summary>
+    /// <remarks>On a busy machine, every handshake can take longer than a request's timeout, so retries would all fail.</remarks>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<Pooled> _idle = [];
@@ -67,7 +67,7 @@ internal sealed class ServerClient(int port, RedisCommand? authenticate, Command
     /// <summary>Closes the connection to this node's server after an exit. A process that the server forked can keep it open.</summary>
     public void Disconnect() => _own?.Dispose();
 
-    /// <summary>Removes a connection from the pool, or opens one. An open connection is preferred to one that is still opening.</summary>
+    /// <summary>Takes a connection to a server from the pool, or creates one. Established connections are used first.</summary>
     private Pooled Take(RedisEndpoint server)
     {
         _idle.FindAll(idle => !idle.IsOpen && idle.HandshakeDeadline.HasPassed).ForEach(stalled => stalled.Connection.Dispose());

@@ -31,7 +31,7 @@ internal sealed class ServerConnection : IDisposable
         _lastWrite = Opening = OpenAsync(connect, authenticate);
     }
 
-    /// <summary>Gets a task that completes when the connection is authenticated, or has failed.</summary>
+    /// <summary>Gets a task that completes when the attempt to connect and authenticate has succeeded or failed.</summary>
     public Task Opening { get; }
 
     public bool IsClosed { get; private set; }

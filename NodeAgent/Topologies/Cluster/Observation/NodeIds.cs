@@ -31,7 +31,7 @@ internal sealed class NodeIds(Node node)
         ? server
         : server with { Report = server.Report with { Nodes = [.. server.Report.Nodes.Select(Apply)] }, Myself = Apply(server.Myself) };
 
-    /// <summary>Returns whether every node in a view has a name, every member has an ID, and the names are saved.</summary>
+    /// <summary>Returns whether the saved mapping includes all node IDs in the view and all node names in the topology.</summary>
     public bool IsComplete(IReadOnlyList<ClusterNode> view) =>
         _isSaved && view.All(entry => entry.IsHandshake || _names.ContainsKey(entry.Id)) && node.Servers.All(_names.ContainsValue);
 

@@ -37,7 +37,7 @@ internal sealed class MockIdentity
             "/tenant/oauth2/v2.0/token" when form["client_assertion"] == PlatformToken => (200, AzureJson("workload")),
             "/tenant/oauth2/v2.0/token" when form["client_secret"] == PlatformToken => (200, AzureJson("service-principal")),
 
-            // Azure rejects any request that lacks this header. The SDK's probe expects that, and would retry a 404 for almost a minute.
+            // The Azure SDK detects the metadata service with a request that has no Metadata header. It expects 400, and retries a 404.
             var path when path.StartsWith("/metadata/", StringComparison.Ordinal) && !request.Headers.ContainsKey("Metadata") => (400, ""),
             var path when path.StartsWith("/latest/", StringComparison.Ordinal) || path.StartsWith("/metadata/", StringComparison.Ordinal)
                 => (404, ""),
