@@ -6,8 +6,8 @@ namespace NodeAgent.Core.Shards;
 
 /// <summary>Represents the file <c>ballots-v1</c>, which holds a node's promises and the facts that must survive its restart.</summary>
 /// <remarks>
-/// The lines are <c>shard ID</c>, <c>servers COUNT</c>, <c>predecessor NODE</c>, <c>left-early</c>, <c>absent NODE...</c>, and one
-/// <c>ballot ID EPOCH PRIMARY NODE:EPOCH:OFFSET...</c> for each shard.
+/// The lines are <c>shard ID</c>, <c>servers COUNT</c>, <c>predecessor NODE</c>, <c>left-early</c>, <c>retired</c>, <c>absent NODE...</c>,
+/// and one <c>ballot ID EPOCH PRIMARY NODE:EPOCH:OFFSET...</c> for each shard.
 /// </remarks>
 internal sealed class BallotFile
 {
@@ -50,6 +50,9 @@ internal sealed class BallotFile
 
     /// <inheritdoc cref="CopyStatus.LeftEarly"/>
     public bool LeftEarly { get; set => Change(ref field, value, field == value); }
+
+    /// <inheritdoc cref="Term.IsRetired"/>
+    public bool IsRetired { get; set => Change(ref field, value, field == value); }
 
     /// <summary>Gets or sets the data nodes that were unreachable while this node was the primary.</summary>
     public IReadOnlyList<string> Absent { get; set => Change(ref field, value, field.SequenceEqual(value)); } = [];
@@ -104,6 +107,9 @@ internal sealed class BallotFile
             case ["left-early"]:
                 LeftEarly = true;
                 break;
+            case ["retired"]:
+                IsRetired = true;
+                break;
             case ["absent", .. var nodes]:
                 Absent = nodes;
                 break;
@@ -122,6 +128,7 @@ internal sealed class BallotFile
             .Append(ServerCount == 0 ? null : $"servers {ServerCount}\n")
             .Append(Predecessor is null ? null : $"predecessor {Predecessor}\n")
             .Append(LeftEarly ? "left-early\n" : null)
+            .Append(IsRetired ? "retired\n" : null)
             .Append(Absent.Count == 0 ? null : $"absent {string.Join(' ', Absent)}\n");
         foreach (var (shard, ballot) in _ballots)
         {

@@ -191,7 +191,14 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             return;
         }
 
-        Term = Term with { IsReadOnly = _node.IsReadOnly = isReadOnly, LastWrite = hasMigrated ? Term.Start : Term.LastWrite };
+        _node.IsReadOnly = isReadOnly;
+        shard.Ballots.IsRetired = isReadOnly && (shard.Ballots.IsRetired || server.Master is { Port: 0 });
+        Term = Term with
+        {
+            IsReadOnly = isReadOnly,
+            IsRetired = shard.Ballots.IsRetired,
+            LastWrite = hasMigrated ? Term.Start : Term.LastWrite,
+        };
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
         var floors = Followers.FindFloors(Term).Concat(Followers.FindDiskErrorFloors(Term)).ToList();

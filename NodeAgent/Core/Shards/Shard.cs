@@ -27,6 +27,9 @@ internal sealed class Shard
         Persistence = new(node);
         Copy = new(node, Persistence, Ballots);
         Gate = new(node);
+
+        // In a local run, the AppHost saves whether the topology is retired, and passes that in the configuration.
+        node.IsReadOnly |= Ballots.IsRetired && node.Settings.Local is null;
     }
 
     public Node Node { get; }

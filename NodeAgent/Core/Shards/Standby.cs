@@ -87,7 +87,9 @@ internal sealed class Standby(Shard shard)
         switch (decision)
         {
             case Decision.Follow(var primary) when shard.Copy.HasDiverged:
-                Wait($"the node may have writes that {primary.Primary} lacks. To discard them, run REPLICAOF on {_node.Name}.");
+                Wait($"the node may have writes that {primary.Primary} lacks. To discard them, run " + (_node.Settings.Local is null
+                    ? $"'{_node.Settings.GetPromoteCommand()}' on {primary.Primary}."
+                    : $"'demote' on {_node.Name}."));
                 return null;
             case Decision.Follow(var primary) when shard.Rules.CanFollow(primary):
                 (_waitingSince, _loggedReason) = (null, null);
@@ -136,6 +138,12 @@ internal sealed class Standby(Shard shard)
     {
         var copy = shard.Copy;
         _node.IsReadOnly = term.IsReadOnly;
+        if (shard.Ballots.IsRetired != term.IsRetired)
+        {
+            shard.Ballots.IsRetired = term.IsRetired;
+            await shard.Ballots.SaveAsync();
+        }
+
         copy.Hear(term, isHeartbeat: false);
         if (copy.Followed?.Id != term.Id || _attachedKey != term.Key || !shard.Rules.IsAttached(term, server))
         {

@@ -10,7 +10,8 @@ internal static class MigrationChecks
 
     public const string SentinelNotSupported =
         "Sentinel is not supported, because it would fail over the retired primary and both sides would accept writes. "
-        + "Connect the app directly to the data nodes, run SENTINEL REMOVE on each sentinel, and migrate as master-replica.";
+        + "If you run the sentinels yourself, connect the app directly to the data nodes, run SENTINEL REMOVE on each sentinel, "
+        + "and migrate as master-replica. Otherwise, stop all writes and copy the keys with DUMP and RESTORE.";
 
     /// <summary>Checks that both sides support migration and that the source and target are different servers.</summary>
     public static async Task CheckSidesAsync(MigrationSide source, MigrationSide target, CancellationToken cancellationToken)

@@ -151,6 +151,23 @@ public sealed class RestartScripts
     });
 
     [Fact]
+    public void A_replaced_primary_that_restarts_names_the_command_that_discards_its_writes() => RunLossy([Replication], world =>
+    {
+        var (former, successor) = (world.GetPrimary(), world.GetReplicas()[0]);
+        world.Quiesce();
+        world.Faults.Isolate(former, LongWait);
+        Assert.True(successor.RunAndWait("promote").IsSuccess);
+        world.Wait(2 * LongWait);
+        world.RestartTogether([former]);
+        world.Wait(LongWait);
+        Assert.EndsWith($"promote' on {successor}.", former.Host!.Problem);
+
+        Assert.True(successor.RunAndWait("promote").IsSuccess);
+        world.Recover();
+        Assert.Equal(successor, world.GetPrimary());
+    });
+
+    [Fact]
     public void A_restarted_primary_stays_closed_until_it_knows_that_it_was_not_replaced() => RunLossy(WithFailover, world =>
     {
         var former = world.GetPrimary();
