@@ -121,13 +121,22 @@ internal sealed class Ledger(World world)
         OnCopyLost();
     }
 
-    /// <summary>Allows for the time in which a primary still regards a replica that has lost power as connected.</summary>
+    /// <summary>Records that a node's machine is about to lose power.</summary>
+    /// <remarks>A primary regards a replica that has lost power as connected for two more heartbeats.</remarks>
     public void OnPowerFailure(SimulatedNode node)
     {
         const int TwoHeartbeats = 2000;
         if (GetCopy(node) is { } copy)
         {
-            this[copy.Shard].LastTrouble = Now + TwoHeartbeats;
+            var shard = this[copy.Shard];
+            shard.LastTrouble = Now + TwoHeartbeats;
+
+            // A successor that has just taken over is the primary, although it doesn't serve clients until it has flushed its AOF.
+            if (node.Redis is { Replication.IsMaster: true } server && server.MasterSince > shard.TermStart
+                && !shard.FindMissing(copy).Any())
+            {
+                Expose(shard);
+            }
         }
     }
 
