@@ -201,8 +201,9 @@ internal sealed class Primary(Shard shard, Promotion promotion)
         };
 
         // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
+        // It's saved only when necessary, because its offset would include writes that a power failure can still erase.
         var floors = Followers.FindFloors(Term).Concat(Followers.FindDiskErrorFloors(Term)).ToList();
-        var isRecorded = (floors.Count == 0 && !shard.Copy.NeedsSaving(shard.Ballots[Term.Shard].GetFloor(_node.Name), server))
+        var isRecorded = !shard.Copy.NeedsSaving(shard.Ballots[Term.Shard].GetFloor(_node.Name), server)
             || await shard.Copy.SaveAsync(server);
         shard.Ballots[Term.Shard] = shard.Ballots[Term.Shard].Raise(floors);
         shard.Ballots.Absent = Rules.FailsOver ? [] : Followers.FindAbsent();

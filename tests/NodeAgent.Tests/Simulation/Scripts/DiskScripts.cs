@@ -185,6 +185,20 @@ public sealed class DiskScripts
     }, seeds: 4);
 
     [Fact]
+    public void A_primary_that_loses_power_just_after_raising_a_floor_does_not_outrank_a_running_replica() =>
+        RunLossy([Replication], world =>
+        {
+            var (primary, replicas) = (world.GetPrimary(), world.GetReplicas());
+            world.Faults.Lag(replicas[0], 300, Faults.UntilHealed);
+            replicas[1].Kill();
+            var ballots = primary.Disk.Find("ballots-v1");
+            world.Await(() => primary.Disk.Find("ballots-v1") == ballots ? "no floor was raised" : null, FailoverTime, interval: 1);
+            primary.LosePower(restartAfter: 0);
+            world.Wait(LongWait);
+            Assert.Equal(replicas[0], world.FindWritable());
+        }, seeds: 4);
+
+    [Fact]
     public void A_replica_that_loses_power_just_after_catching_up_does_not_outrank_its_primary() => Run([Replication], world =>
     {
         var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
