@@ -1,6 +1,5 @@
 using System.Net;
 using RedisLib;
-using RedisTopologies.Hosting.Control.Status;
 using RedisTopologies.Hosting.Planning.Files;
 using RedisTopologies.Hosting.Planning.LocalMachine;
 using TestServers;
@@ -58,6 +57,12 @@ public sealed class PersistentContainerTests : IDisposable
         IResourceBuilder<RedisClusterResource> AddCluster(IDistributedApplicationBuilder builder) =>
             builder.AddRedisCluster("kept").WithImage(ContainerEngine.Image, ContainerEngine.Tag).WithDataVolume(prefix);
         Task<TestApplication> StartClusterAsync() => TestApplication.StartAsync(AddCluster, RedisRuntime.Container);
+        async Task AssertKeyIsKeptAsync()
+        {
+            await using var application = await StartClusterAsync();
+            await using var client = await application.ConnectAsync("kept");
+            Assert.Equal("value", (await client.ExecuteAsync(RedisCommand.Create("GET", Key), application.Deadline)).AsString());
+        }
 
         try
         {
@@ -69,18 +74,11 @@ public sealed class PersistentContainerTests : IDisposable
 
             await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-1");
             await ContainerEngine.RunAsync("volume", "create", $"{prefix}-kept-1");
-            await using (var refused = await TestApplication.BeginAsync(builder => AddCluster(builder).WithRuntime(RedisRuntime.Container)))
-            {
-                await refused.WaitForStateAsync("kept", KnownResourceStates.FailedToStart);
-                var error = await refused.PropertyAsync("kept", NodeStatus.TopologyProperty);
-                Assert.EndsWith($"volume rm {prefix}-kept-1", error, StringComparison.Ordinal);
-            }
+            await AssertKeyIsKeptAsync();
 
-            await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-1");
-
-            await using var second = await StartClusterAsync();
-            await using var client = await second.ConnectAsync("kept");
-            Assert.Equal("value", (await client.ExecuteAsync(RedisCommand.Create("GET", Key), second.Deadline)).AsString());
+            // The replica has taken over.
+            await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-4");
+            await AssertKeyIsKeptAsync();
         }
         finally
         {

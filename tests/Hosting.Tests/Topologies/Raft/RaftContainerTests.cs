@@ -29,7 +29,7 @@ public sealed class RaftContainerTests
     public async Task A_container_group_replaces_a_killed_leader()
     {
         await using var application = await StartAsync();
-        await application.RunAsync("cache-1", "SET", "key", "value");
+        await application.RunAsync(await TestTopologies.LeaderAsync(application), "SET", "key", "value");
 
         await application.ExecuteAsync("cache-1", CommandNames.Kill);
 
@@ -52,7 +52,7 @@ public sealed class RaftContainerTests
     public async Task A_container_can_be_removed_from_the_group_and_added_again()
     {
         await using var application = await StartAsync(spareNodes: 1);
-        await application.RunAsync("cache-1", "SET", "key", "value");
+        await application.RunAsync(await TestTopologies.LeaderAsync(application), "SET", "key", "value");
 
         await application.ExecuteAsync("cache", MembershipCommands.AddNode);
         await application.ExecuteAsync("cache-2", MembershipCommands.RemoveNode);
@@ -77,7 +77,7 @@ public sealed class RaftContainerTests
             await using (var first = await StartAsync(name: "group", configure: raft => raft.WithDataVolume().WithAnnounceAddress(address)))
             {
                 state = first.Resource<RedisTopologyResource>("group").Settings.DataDirectory;
-                await first.RunAsync("group-1", "SET", "key", "value");
+                await first.RunAsync(await TestTopologies.LeaderAsync(first, "group"), "SET", "key", "value");
                 group = await GetGroupIdAsync(first);
             }
 
