@@ -8,10 +8,13 @@ namespace NodeAgent.Tests.Simulation.Scripts;
 /// <summary>Retires a master-replica topology as a migration does, and restarts its nodes.</summary>
 public sealed class MigrationScripts
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_retired_topology_stays_read_only_after_a_restart(bool primaryLosesDisk) => Run([Replication], world =>
+    [Fact]
+    public void A_retired_topology_stays_read_only_after_a_restart() => RetireAndRestart(primaryLosesDisk: false);
+
+    [Fact]
+    public void A_retired_topology_stays_read_only_if_its_primary_loses_its_disk() => RetireAndRestart(primaryLosesDisk: true);
+
+    private static void RetireAndRestart(bool primaryLosesDisk) => Run([Replication], world =>
     {
         var primary = world.GetPrimary();
         world.Quiesce();
