@@ -146,7 +146,8 @@ internal sealed record Term(string Id, string Shard, string Primary, NodeAddress
     /// <summary>Gets a value indicating whether a migration has made the primary read-only.</summary>
     public bool IsReadOnly { get; init; }
 
-    /// <summary>Gets a value indicating whether the data has moved elsewhere, so that a restart must not end the read-only state.</summary>
+    /// <summary>Gets a value indicating whether a migration has moved the topology's data to another server.</summary>
+    /// <remarks>A retired topology stays read-only after a restart.</remarks>
     public bool IsRetired { get; init; }
 
     /// <summary>Gets the addresses of the replicas that are connected.</summary>

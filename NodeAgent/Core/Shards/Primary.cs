@@ -200,8 +200,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             LastWrite = hasMigrated ? Term.Start : Term.LastWrite,
         };
 
-        // The record comes first, because it must not describe an earlier epoch once the files have a write of this one.
-        // It's saved only when necessary, because its offset would include writes that a power failure can still erase.
+        // Save the record before accepting writes, so that it has the current epoch. Avoid updating it later, because the offset
+        // would include unflushed writes that a power failure can erase.
         var floors = Followers.FindFloors(Term).Concat(Followers.FindDiskErrorFloors(Term)).ToList();
         var isRecorded = !shard.Copy.NeedsSaving(shard.Ballots[Term.Shard].GetFloor(_node.Name), server)
             || await shard.Copy.SaveAsync(server);

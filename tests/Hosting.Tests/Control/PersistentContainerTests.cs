@@ -76,7 +76,7 @@ public sealed class PersistentContainerTests : IDisposable
             await ContainerEngine.RunAsync("volume", "create", $"{prefix}-kept-1");
             await AssertKeyIsKeptAsync();
 
-            // The replica has taken over.
+            // The former replica, kept-4, is now the primary. Delete its volume too.
             await ContainerEngine.RunAsync("volume", "rm", $"{prefix}-kept-4");
             await AssertKeyIsKeptAsync();
         }

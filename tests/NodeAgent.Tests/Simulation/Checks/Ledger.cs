@@ -121,7 +121,7 @@ internal sealed class Ledger(World world)
         OnCopyLost();
     }
 
-    /// <summary>Records that a node's machine is about to lose power.</summary>
+    /// <summary>Updates which writes can be lost when a node's machine loses power.</summary>
     /// <remarks>A primary regards a replica that has lost power as connected for two more heartbeats.</remarks>
     public void OnPowerFailure(SimulatedNode node)
     {
