@@ -13,6 +13,8 @@ internal static class ComposeRuntime
     /// </summary>
     public const string Name = "0-node-runtime";
 
+    public static ComposeScript Script { get; } = new(NodeRuntime.ScriptFile, NodeRuntime.Script);
+
     /// <summary>Returns the service, or nothing if the application has no nodes.</summary>
     /// <exception cref="DistributedApplicationException">The topologies have different runtime images.</exception>
     public static IEnumerable<(string Name, object? Service)> Create(PublishedApplication application, PublicationLog log) =>
@@ -23,13 +25,12 @@ internal static class ComposeRuntime
                 // A new volume belongs to root.
                 ("user", "0"),
                 ("entrypoint", (string[])["/bin/sh", $"{NodeGroup.ScriptDirectory}/{NodeRuntime.ScriptFile}", NodeRuntime.Stay]),
-                ("volumes", (string[])[$"{Name}:{NodeRuntime.Directory}", ComposeWriter.MountScript(NodeRuntime.ScriptFile)]),
+                ("volumes", (string[])[$"{Name}:{NodeRuntime.Directory}", Script.Mount]),
                 ("healthcheck", Yaml.Map(
                     ("test", (string[])["CMD", "test", "-e", NodeRuntime.MarkerFile]),
                     ("interval", "5s"),
                     ("timeout", "5s"),
                     ("start_period", ComposeWriter.StartPeriod))),
-                ("labels", Yaml.Map((ComposeWriter.ScriptLabel, PublishedName.GetHash(NodeRuntime.Script)))),
                 ("restart", ComposeWriter.RestartPolicy))),
         ];
 

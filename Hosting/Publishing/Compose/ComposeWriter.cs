@@ -24,18 +24,6 @@ internal static class ComposeWriter
     /// <summary>The time that a server has to load its data before failed health checks mark it as unhealthy.</summary>
     public const string StartPeriod = "600s";
 
-    /// <summary>
-    /// The label that holds a hash of the node script. Compose doesn't track mounted files, so the label makes it recreate a node when the
-    /// script changes.
-    /// </summary>
-    public const string ScriptLabel = "redis-topologies.script";
-
-    /// <summary>
-    /// The directory of the node scripts. Containers from version 0.7 and earlier mount scripts from other directories, and must keep using
-    /// those until they are recreated, because they have no runtime volume.
-    /// </summary>
-    public const string ScriptFolder = "nodes";
-
     private const string Header = "# This file is overwritten on every publish. Put your changes in docker-compose.override.yaml.\n";
 
     /// <summary>
@@ -64,13 +52,8 @@ internal static class ComposeWriter
             .Concat(application.Topologies.SelectMany(GetShapeVolumes))
             .Concat(groups.Length == 0 ? [] : [ComposeRuntime.Name])
             .Distinct(StringComparer.Ordinal);
-        var files = groups.ToDictionary(
-            one => $"{ScriptFolder}/{one.Group.ScriptFile}", one => GetScript(one.Group), StringComparer.Ordinal);
-        if (groups.Length > 0)
-        {
-            files.Add($"{ScriptFolder}/{NodeRuntime.ScriptFile}", NodeRuntime.Script);
-        }
-
+        var files = groups.Select(one => GetScript(one.Group)).Concat(groups.Length == 0 ? [] : [ComposeRuntime.Script])
+            .ToDictionary(script => script.Path, script => script.Text, StringComparer.Ordinal);
         files.Add(ComposeFile, Header + Yaml.Write(Yaml.Map(
             ("services", Yaml.Map(services, service => service)),
             ("volumes", Yaml.Map(volumes, volume => (volume, Yaml.Empty))))));
@@ -78,10 +61,8 @@ internal static class ComposeWriter
         return files;
     }
 
-    /// <summary>Returns the volume entry that mounts a published script.</summary>
-    public static string MountScript(string file) => $"./{ScriptFolder}/{file}:{NodeGroup.ScriptDirectory}/{file}:ro";
-
-    private static string GetScript(NodeGroup group) => NodeLauncher.Write(NodePlatform.Compose.Apply(group.Settings));
+    private static ComposeScript GetScript(NodeGroup group) =>
+        new(group.ScriptFile, NodeLauncher.Write(NodePlatform.Compose.Apply(group.Settings)));
 
     /// <summary>
     /// Returns the Compose services for a group of nodes. The first service has the full definition, and the others extend it.
@@ -98,7 +79,7 @@ internal static class ComposeWriter
                 ("volumes", (string[])
                 [
                     $"{node}:/data",
-                    MountScript(group.ScriptFile),
+                    GetScript(group).Mount,
                     $"{ComposeRuntime.Name}:{NodeRuntime.Directory}:ro",
                     .. GetBackupVolumes(topology).Select(volume => $"{volume}:{PublishedBackup.Directory}"),
                     .. GetShapeVolumes(topology).Select(volume => $"{volume}:{PublishedShape.ComposeDirectory}"),
@@ -108,8 +89,7 @@ internal static class ComposeWriter
                     ("interval", "10s"),
                     ("timeout", "5s"),
                     ("start_period", StartPeriod))),
-                ("labels", Yaml.Map(
-                    (ScriptLabel, PublishedName.GetHash(GetScript(group))), (NodeLauncher.ProtocolLabel, NodeLauncher.Protocol))),
+                ("labels", Yaml.Map((NodeLauncher.ProtocolLabel, NodeLauncher.Protocol))),
                 ("depends_on", ComposeRuntime.GetDependencies(topology)),
                 ("stop_grace_period", StopGracePeriod),
                 ("restart", RestartPolicy),

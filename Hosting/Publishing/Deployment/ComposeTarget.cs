@@ -20,6 +20,9 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
     /// </summary>
     private static readonly TimeSpan AppStableTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>The project's containers as they were before the deployment changed anything.</summary>
+    private IReadOnlyList<ComposeContainer> _initialContainers = [];
+
     public override PublishingTargets Kind => PublishingTargets.Compose;
 
     public override string Description => $"Docker Compose project '{project.Name}'";
@@ -86,7 +89,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
 
     public override async Task DeployAsync(PublishedApplication application)
     {
-        var containers = await project.ListAsync().ConfigureAwait(false);
+        var containers = _initialContainers = await project.ListAsync().ConfigureAwait(false);
         var nodes = application.Topologies.SelectMany(topology => topology.Nodes).ToArray();
         var apps = application.Services.Select(service => service.HostName).ToArray();
         var healthy = containers.Where(container => container.IsHealthy).Select(container => container.Service).ToHashSet();
@@ -262,7 +265,8 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
                 return;
             }
 
-            if (Array.Find(pending, one => one.IsCrashLooping) is { } crashing)
+            // Docker waits up to a minute between restarts, so a container that hasn't exited again may already have been fixed.
+            if (Array.Find(pending, one => one.IsCrashLooping && !_initialContainers.Contains(one)) is { } crashing)
             {
                 throw await CreateFailureAsync($"{crashing.Service} keeps exiting. Fix the cause and deploy again.", crashing)
                     .ConfigureAwait(false);

@@ -131,7 +131,8 @@ public sealed class LauncherTests : IDisposable
     }
 
     private async Task<string> PublishAsync() => Relocate((await _application.PublishAsync(
-        "compose", builder => builder.AddRedisServer("cache").WithRedisConfiguration("logfile", Text)))["compose/nodes/cache.sh"]);
+        "compose", builder => builder.AddRedisServer("cache").WithRedisConfiguration("logfile", Text)))
+        .Single(file => Path.GetFileName(file.Key) == "cache.sh").Value);
 
     private string Relocate(string script) => script
         .Replace("=/tmp/node-agent", $"={Directory}", StringComparison.Ordinal)

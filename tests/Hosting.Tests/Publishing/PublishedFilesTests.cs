@@ -83,7 +83,7 @@ public sealed partial class PublishedFilesTests
     private static string Scrub(string published) => VariableLines().Replace(AgentText().Replace(published, "<omitted>"), string.Empty);
 
     /// <summary>Matches the agent and the hashes of scripts.</summary>
-    [GeneratedRegex(@"(?<=#agent(-hash)? )[\w+/=]+|(?<=redis-topologies\.script: )\S+", RegexOptions.ExplicitCapture, 10_000)]
+    [GeneratedRegex(@"(?<=#agent(-hash)? )[\w+/=]+|(?<=\./nodes/)\w+", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex AgentText();
 
     /// <summary>Matches the agent's runtime configuration, and the references to ConfigMaps that only a larger agent needs.</summary>

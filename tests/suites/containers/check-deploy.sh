@@ -109,6 +109,8 @@ check 'each topology has the 40 keys' many reads
 expect 'a node that keeps exiting fails the deployment' \
   fails_with no-such-setting deploy $target $changed --Topologies:cluster:Configuration:no-such-setting=1
 expect 'the other nodes were left running' has_changed_setting cluster-2
+expect 'one of them is restarted' compose restart cluster-2
+check 'it starts with its old settings' has_changed_setting cluster-2
 expect 'the next deployment repairs the node' aspire deploy $target $changed
 
 expect 'the application is destroyed' aspire 'destroy --yes' $target

@@ -28,6 +28,7 @@ tests/suites/containers/build-node-images.sh
 docker image inspect $API_IMAGE >/dev/null 2>&1 || tests/suites/containers/build-project-images.sh ApiService
 mkdir -p "$work/compose/nodes"
 cp $recorded/compose-of-every-method/{docker-compose.yaml,.env} "$work/compose"
+sed -i 's|nodes/<omitted>/|nodes/|' "$work/compose/docker-compose.yaml"
 { expand_sources $recorded/compose-of-every-method/pair.sh | grep -v '^#agent ' && print_agent; } >"$work/compose/nodes/pair.sh"
 expand_sources $recorded/scripts/_runtime.sh >"$work/compose/nodes/_runtime.sh"
 prepare

@@ -26,9 +26,12 @@ if [ "${1-}" = --tls ]; then
     -addext subjectAltName=DNS:master-replica,DNS:sentinel,DNS:cluster,DNS:raft
   export certificates=$work
 fi
+# The simulated machines mount one directory that has all scripts.
 publish() {
+  rm -rf "$work/compose/nodes"
   (cd AppHost && dotnet bin/Release/net11.0/AppHost.dll --publisher compose --output-path "$work" "--Topologies:Defaults:Tls=$has_tls" "$@") >"$work/log" 2>&1 ||
     { cat "$work/log" >&2 && fail 'Failed to publish the application.'; }
+  cp "$work"/compose/nodes/*/*.sh "$work/compose/nodes"
 }
 
 topologies=("$@")

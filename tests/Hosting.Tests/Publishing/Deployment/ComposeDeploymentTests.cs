@@ -101,6 +101,34 @@ public sealed class ComposeDeploymentTests : DeploymentTest
         Assert.Equal(["docker stop id-cache-3", "docker rm id-cache-3"], Tools.Commands.TakeLast(2));
     }
 
+    [Fact]
+    public async Task A_changed_setting_does_not_alter_the_scripts_of_existing_containers()
+    {
+        Dictionary<string, string> ReadScripts() => Directory.GetFiles(Run.GetPath("compose/nodes"), "*", SearchOption.AllDirectories)
+            .ToDictionary(path => path, File.ReadAllText, StringComparer.Ordinal);
+        Application = builder => builder.AddRedisReplication("cache", replicas: 1);
+        Assert.Empty(await DeployAsync(Compose));
+        var before = ReadScripts();
+
+        Application = builder => builder.AddRedisReplication("cache", replicas: 1).WithRedisConfiguration("maxmemroy", "100mb");
+        Assert.Empty(await DeployAsync(Compose));
+
+        AssertContains("maxmemroy", Assert.Single(ReadScripts().Except(before)).Value);
+        Assert.All(before, script => Assert.Equal(script.Value, File.ReadAllText(script.Key)));
+    }
+
+    [Theory]
+    [InlineData("restarting unhealthy 1 9", "cache-1 didn't become healthy within 00:00:30")]
+    [InlineData("restarting unhealthy 1 10", "cache-1 keeps exiting")]
+    public async Task A_node_that_was_already_crashing_fails_early_only_if_it_exits_again(string state, string expected)
+    {
+        Assert.Empty(await DeployAsync(Compose));
+        Tools.Containers["cache-1"] = "restarting unhealthy 1 9";
+        Tools.StateAfterStart = _ => state;
+
+        AssertContains(expected, await DeployAsync(Compose, "--Deployment:Timeout=00:00:30"));
+    }
+
     [Theory]
     [InlineData("running starting 0 0", "cache-1 didn't become healthy within 00:00:30")]
     [InlineData("restarting unhealthy 1 8", "cache-1 keeps exiting")]

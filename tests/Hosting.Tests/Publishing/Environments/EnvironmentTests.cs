@@ -188,7 +188,7 @@ public sealed class EnvironmentTests : IDisposable
             builder => AddApp(builder.AddResource(environment).ApplicationBuilder.AddRedisServer("cache").PublishAsContainer()),
             "--publisher=compose"));
 
-        Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/nodes/cache.sh")));
+        Assert.Equal(isWritten, File.Exists(_run.GetPath("compose/docker-compose.yaml")));
         Assert.Equal(!isWritten, environment.Workloads.ContainsKey("cache-1"));
     }
 

@@ -9,7 +9,7 @@ services:
       - stay
     volumes:
       - "0-node-runtime:/node-runtime"
-      - "./nodes/_runtime.sh:/topology/_runtime.sh:ro"
+      - "./nodes/<omitted>/_runtime.sh:/topology/_runtime.sh:ro"
     healthcheck:
       test:
         - CMD
@@ -19,8 +19,6 @@ services:
       interval: "5s"
       timeout: "5s"
       start_period: "600s"
-    labels:
-      redis-topologies.script: <omitted>
     restart: unless-stopped
   pair-1:
     image: redis-topologies-test:7.0
@@ -35,7 +33,7 @@ services:
       PEER_SECRET: ${PAIR_NODE_SECRET:?set it in .env}
     volumes:
       - pair-1:/data
-      - "./nodes/pair.sh:/topology/pair.sh:ro"
+      - "./nodes/<omitted>/pair.sh:/topology/pair.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - pair-shape:/var/tmp
     healthcheck:
@@ -48,7 +46,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped

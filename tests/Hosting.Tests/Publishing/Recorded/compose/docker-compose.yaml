@@ -9,7 +9,7 @@ services:
       - stay
     volumes:
       - "0-node-runtime:/node-runtime"
-      - "./nodes/_runtime.sh:/topology/_runtime.sh:ro"
+      - "./nodes/<omitted>/_runtime.sh:/topology/_runtime.sh:ro"
     healthcheck:
       test:
         - CMD
@@ -19,8 +19,6 @@ services:
       interval: "5s"
       timeout: "5s"
       start_period: "600s"
-    labels:
-      redis-topologies.script: <omitted>
     restart: unless-stopped
   single-1:
     image: valkey/valkey:9.1
@@ -33,7 +31,7 @@ services:
       PEER_SECRET: ${SINGLE_NODE_SECRET:?set it in .env}
     volumes:
       - single-1:/data
-      - "./nodes/single.sh:/topology/single.sh:ro"
+      - "./nodes/<omitted>/single.sh:/topology/single.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
     healthcheck:
       test:
@@ -45,7 +43,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     depends_on:
       - "0-node-runtime"
@@ -64,7 +61,7 @@ services:
       PEER_SECRET: ${PAIR_NODE_SECRET:?set it in .env}
     volumes:
       - pair-1:/data
-      - "./nodes/pair.sh:/topology/pair.sh:ro"
+      - "./nodes/<omitted>/pair.sh:/topology/pair.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - pair-shape:/var/tmp
     healthcheck:
@@ -77,7 +74,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
@@ -102,7 +98,7 @@ services:
       PEER_SECRET: ${WATCHED_NODE_SECRET:?set it in .env}
     volumes:
       - watched-1:/data
-      - "./nodes/watched.sh:/topology/watched.sh:ro"
+      - "./nodes/<omitted>/watched.sh:/topology/watched.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - watched-shape:/var/tmp
     healthcheck:
@@ -115,7 +111,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
@@ -148,7 +143,7 @@ services:
       PEER_SECRET: ${WATCHED_NODE_SECRET:?set it in .env}
     volumes:
       - watched-sentinel-1:/data
-      - "./nodes/watched-sentinel.sh:/topology/watched-sentinel.sh:ro"
+      - "./nodes/<omitted>/watched-sentinel.sh:/topology/watched-sentinel.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - watched-shape:/var/tmp
     healthcheck:
@@ -161,7 +156,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
@@ -194,7 +188,7 @@ services:
       PEER_SECRET: ${CLUSTER_NODE_SECRET:?set it in .env}
     volumes:
       - cluster-1:/data
-      - "./nodes/cluster.sh:/topology/cluster.sh:ro"
+      - "./nodes/<omitted>/cluster.sh:/topology/cluster.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - cluster-shape:/var/tmp
     healthcheck:
@@ -207,7 +201,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
@@ -264,7 +257,7 @@ services:
       PEER_SECRET: ${GROUP_RAFT_SECRET:?set it in .env}
     volumes:
       - group-1:/data
-      - "./nodes/group.sh:/topology/group.sh:ro"
+      - "./nodes/<omitted>/group.sh:/topology/group.sh:ro"
       - "0-node-runtime:/node-runtime:ro"
       - group-shape:/var/tmp
     healthcheck:
@@ -277,7 +270,6 @@ services:
       timeout: "5s"
       start_period: "600s"
     labels:
-      redis-topologies.script: <omitted>
       redis-topologies.protocol: "1"
     stop_grace_period: "40s"
     restart: unless-stopped
