@@ -165,9 +165,10 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
             ExistingServers.RejectUndeclared(builder, topology);
         }
 
-        if (HasOwnServers)
+        // Other targets check the settings in their pipeline step, where the Aspire CLI reports an error without a stack trace.
+        if (HasOwnServers && (_isForAzure || PublishingSteps.UsesEnvironments(builder)))
         {
-            SettingConflicts.Reject(topology, TopologyDeployment.Create(topology).Groups[0].Settings);
+            SettingConflicts.Reject(TopologyDeployment.Create(topology));
         }
 
         UpdateParameter();

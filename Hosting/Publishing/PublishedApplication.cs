@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RedisTopologies.Hosting.Publishing.Agent;
 using RedisTopologies.Hosting.Publishing.Application;
 using RedisTopologies.Hosting.Publishing.Workloads;
 
@@ -33,12 +34,13 @@ internal sealed record PublishedApplication(
         DistributedApplicationModel model, IServiceProvider services, PublicationLog log, CancellationToken cancellationToken)
     {
         var topologies = model.Resources.OfType<RedisTopologyResource>().Where(one => one.Publication!.HasOwnServers)
-            .Select(topology => TopologyDeployment.Create(topology, canResize: true));
+            .Select(topology => TopologyDeployment.Create(topology, canResize: true)).ToList();
+        topologies.ForEach(SettingConflicts.Reject);
         var mounts = model.Resources.Where(ServiceReader.IsService)
             .SelectMany(program => program.Annotations.OfType<ContainerMountAnnotation>());
         var application = new PublishedApplication(
             PublishedName.Normalize(services.GetRequiredService<IHostEnvironment>().ApplicationName),
-            [.. topologies],
+            topologies,
             await new ServiceReader(services, log).ReadAsync(model, cancellationToken).ConfigureAwait(false))
         {
             Workloads = WorkloadReader.ReadAll(model.Resources, services.GetRequiredService<IConfiguration>(), log),

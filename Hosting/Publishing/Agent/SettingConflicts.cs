@@ -14,8 +14,9 @@ internal static class SettingConflicts
 
     /// <summary>Throws if a setting conflicts. The message names the setting, but not its value, which can be a secret.</summary>
     /// <exception cref="DistributedApplicationException">A setting conflicts with the agent or with the other nodes.</exception>
-    public static void Reject(RedisTopologyResource topology, AgentSettings settings)
+    public static void Reject(TopologyDeployment deployment)
     {
+        var (topology, settings) = (deployment.Topology, deployment.Groups[0].Settings);
         var generated = settings.Configuration.Select(Split).ToArray();
         var conflicts = settings.UserConfiguration.Select(Split)
             .Where(line => line.Length > 1 && !Array.Exists(generated, own => own.SequenceEqual(line, StringComparer.Ordinal)))

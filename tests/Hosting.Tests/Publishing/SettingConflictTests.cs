@@ -1,6 +1,7 @@
-using Microsoft.Extensions.Logging.Abstractions;
+using Hosting.Tests.Publishing.Environments;
 using RedisLib;
 using RedisTopologies.Hosting.Publishing;
+using RedisTopologies.Hosting.Publishing.Agent;
 
 namespace Hosting.Tests.Publishing;
 
@@ -28,7 +29,7 @@ public sealed class SettingConflictTests
     {
         var topology = Add(mode).WithRedisConfiguration(key, value);
 
-        var error = Assert.Throws<DistributedApplicationException>(() => Complete(topology)).Message;
+        var error = Assert.Throws<DistributedApplicationException>(() => Check(topology)).Message;
 
         Assert.StartsWith($"cache can't be published with the setting '{expected}'. ", error, StringComparison.Ordinal);
         Assert.DoesNotContain("TopSecret", error, StringComparison.OrdinalIgnoreCase);
@@ -44,7 +45,7 @@ public sealed class SettingConflictTests
     [InlineData(RedisMode.Cluster, "cluster-enabled", "YES")]
     [InlineData(RedisMode.Raft, "aclfile", "users.acl")]
     public void A_harmless_setting_is_published(RedisMode mode, string key, string value) =>
-        Assert.Null(Record.Exception(() => Complete(Add(mode).WithRedisConfiguration(key, value))));
+        Assert.Null(Record.Exception(() => Check(Add(mode).WithRedisConfiguration(key, value))));
 
     [Theory]
     [InlineData(RedisMode.MasterReplica, "tls-auth-clients", "yes", true)]
@@ -53,7 +54,7 @@ public sealed class SettingConflictTests
     [InlineData(RedisMode.Cluster, "tls-cluster", "No", true)]
     public void With_TLS_a_setting_that_prevents_connections_is_rejected(RedisMode mode, string key, string value, bool isRejected)
     {
-        var error = Record.Exception(() => Complete(Add(mode).WithTls().WithRedisConfiguration(key, value)));
+        var error = Record.Exception(() => Check(Add(mode).WithTls().WithRedisConfiguration(key, value)));
 
         Assert.Equal(isRejected ? $"cache can't be published with the setting '{key}'" : null, error?.Message.Split('.')[0]);
     }
@@ -63,16 +64,42 @@ public sealed class SettingConflictTests
     {
         var topology = Add(RedisMode.MasterReplica).WithRaftNode().WithRedisConfiguration("rename-command", "CONFIG \"\"");
 
-        Assert.Throws<DistributedApplicationException>(() => Complete(topology));
+        Assert.Throws<DistributedApplicationException>(() => Check(topology));
+    }
+
+    [Theory]
+    [InlineData("publish", false)]
+    [InlineData("publish", true)]
+    [InlineData("publish-manifest", false)]
+    public async Task Every_publisher_checks_the_settings(string step, bool hasEnvironment)
+    {
+        using var run = new PipelineRun();
+
+        var error = await run.RunAsync(step, builder =>
+        {
+            if (hasEnvironment)
+            {
+                builder.AddResource(new StandInEnvironment("target"));
+            }
+
+            builder.AddRedisSentinel("cache").WithRedisConfiguration("port", "0").PublishAsContainer();
+        });
+
+        Assert.Contains("cache can't be published with the setting 'port'.", error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_settings_do_not_matter_if_no_nodes_are_published() => Assert.Null(
-        Record.Exception(() => Complete(Add(RedisMode.Sentinel).WithRedisConfiguration("port", "0").PublishAsConnectionString())));
+    public async Task The_settings_do_not_matter_if_no_nodes_are_published()
+    {
+        using var run = new PipelineRun();
+
+        Assert.Empty(await run.RunAsync(
+            "publish", builder => builder.AddRedisSentinel("cache").WithRedisConfiguration("port", "0").PublishAsConnectionString()));
+    }
 
     private static IResourceBuilder<RedisTopologyResource> Add(RedisMode mode) =>
         TestTopologies.Add(TestApplication.NewBuilder("--publisher", "compose"), mode);
 
-    private static void Complete(IResourceBuilder<RedisTopologyResource> topology) =>
-        topology.Resource.Publication!.Complete(new(NullLogger.Instance, PublishingTargets.Compose));
+    private static void Check(IResourceBuilder<RedisTopologyResource> topology) =>
+        SettingConflicts.Reject(TopologyDeployment.Create(topology.Resource));
 }
