@@ -23,7 +23,7 @@ internal sealed class Ledger(World world)
     /// <summary>Gets or sets a value indicating whether the user has accepted losses, by forcing a promotion.</summary>
     public bool IsForced { get; set; }
 
-    /// <summary>Gets a value indicating whether a fault has struck a node while it was a primary.</summary>
+    /// <summary>Gets a value indicating whether a primary has had a fault, or too few voters that could save its floors.</summary>
     public bool HasPrimaryFailed { get; private set; }
 
     public int LostWrites => _shards.Values.Sum(shard => shard.Acknowledged.Count(write => write.Excuse is not null));
@@ -62,10 +62,19 @@ internal sealed class Ledger(World world)
         var fenceTime = Math.Max(since + world.Options.DetectionTime, server.Node.LastHang) + Window;
         var isUnaware = Now <= fenceTime || server.Cluster is { HasVoterWithoutAddress: true };
         write.Excuse = IsForced ? "forced promotion" : hasFailed && isUnaware ? "a replaced primary hadn't noticed yet" : null;
-        if (write.Excuse is null)
+        if (write.Excuse is not null)
         {
-            Scheduler.Fail($"{server.Node} acknowledged {write}, although {shard.Primary!.Node} had replaced it");
+            return;
         }
+
+        // A replaced primary can resume if its successor is gone, and it lacks only writes whose loss is already excused.
+        if (shard.Primary is { Process.IsAlive: false } && !shard.FindMissing(write).Any())
+        {
+            (shard.Primary, shard.TermStart, shard.LastTrouble) = (server, server.MasterSince, Now);
+            return;
+        }
+
+        Scheduler.Fail($"{server.Node} acknowledged {write}, although {shard.Primary!.Node} had replaced it");
     }
 
     /// <summary>Checks the copy of a master that accepts writes or overwrites a replica, if it has just begun to.</summary>
@@ -201,6 +210,7 @@ internal sealed class Ledger(World world)
             // Voters that can't save the floors forget them when they restart.
             if (world.Faults.IsAnyActive && !HasQuorum(primary.Node, voter => !voter.Disk.IsFull))
             {
+                HasPrimaryFailed = true;
                 shard.LastTrouble = Now;
                 Expose(shard);
             }
