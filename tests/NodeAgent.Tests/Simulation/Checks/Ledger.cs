@@ -94,6 +94,7 @@ internal sealed class Ledger(World world)
         }
 
         Scheduler.Log(server.Process.Name, $"SERVES shard {index} with {server.Data}");
+        ExposeIfFormerPrimaryIsPartitioned(shard, server.Node);
         (shard.Primary, shard.TermStart, shard.LastTrouble) = (server, server.MasterSince, Now);
         foreach (var write in shard.FindMissing(server.Data))
         {
@@ -249,6 +250,17 @@ internal sealed class Ledger(World world)
         : RedisStorage.ReadFiles(node);
 
     private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
+
+    /// <summary>Exposes the writes that a promoted replica lost in a crash, if a partition has interrupted a handover.</summary>
+    /// <remarks>The former primary has stepped down, so <see cref="CheckForFailure"/> doesn't treat the partition as its failure.</remarks>
+    private void ExposeIfFormerPrimaryIsPartitioned(ShardHistory shard, SimulatedNode promoted)
+    {
+        if (shard.Primary is { Replication.IsMaster: false } former && !world.Network.AreConnected(former.Node, promoted))
+        {
+            HasPrimaryFailed = true;
+            shard.Acknowledged[shard.Secured..].FindAll(write => write.Time <= promoted.LastCrash).ForEach(write => write.IsExposed = true);
+        }
+    }
 
     /// <summary>Records a failure if a primary hangs, or is partitioned from a quorum.</summary>
     private void CheckForFailure(SimulatedNode node)
