@@ -66,6 +66,8 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             await _node.Changed.WaitAsync(changed, leaseLeft < interval ? leaseLeft.Value + Shard.UrgentInterval : interval);
         }
 
+        // If the server has exited, a handover that is still running must not act on the restarted server.
+        IsOver = true;
         await (_stepDown ?? Task.CompletedTask);
     }
 

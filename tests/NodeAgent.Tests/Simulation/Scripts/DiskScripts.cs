@@ -265,6 +265,22 @@ public sealed class DiskScripts
     });
 
     [Fact]
+    public void A_handover_that_waits_for_a_rewrite_ends_when_the_server_crashes() =>
+        RunLossy([SentinelPair with { RewriteTime = 1500, BacklogSize = 1 }], world =>
+        {
+            var (primary, replica) = (world.GetPrimary(), world.GetReplicas()[0]);
+            replica.StopAndWait();
+            world.Wait(3000);
+            replica.Start();
+            world.Wait(10);
+            primary.RunCommand("leave");
+            world.Wait(10);
+            primary.KillServer();
+            world.Wait(LongWait);
+            Assert.Equal(primary, world.FindWritable());
+        });
+
+    [Fact]
     public void A_restart_while_all_disks_are_full_keeps_the_writes_that_a_replica_has() => RunLossy([Sentinel], world =>
     {
         world.GetReplicas().Append(world.GetPrimary()).ToList().ForEach(node => world.Faults.FillDisk(node, LongWait));
