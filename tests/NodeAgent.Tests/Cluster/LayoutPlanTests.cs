@@ -32,6 +32,7 @@ public sealed class LayoutPlanTests
     [InlineData("M M M- 1 2 3 3", 3, "promote n6")]
     [InlineData("M M M 1 2 3 E- 7-", 3, "forget n7 n8")]
     [InlineData("M M! M M-", 3, "waiting for n2 to respond")]
+    [InlineData("M M! M 1 2 3 5", 3, "waiting for n2 to respond")]
     [InlineData("M M M M-!", 3, "n4 stopped before its hash slots were moved")]
     [InlineData("M M M E!", 4, "waiting for n4 to respond")]
     [InlineData("M M M 1! 2 3 3", 3, "replicate n7>n1")]

@@ -95,8 +95,12 @@ internal sealed class ReplicaPlan(Placement placement)
     private int CountCopies(LayoutNode shard) => placement.GetCopies(shard).Count;
 
     private bool IsFree(LayoutNode node) =>
-        node is { IsMember: true, State: not NodeState.Down } && !MayReclaim(node)
+        node is { IsMember: true, State: not NodeState.Down } && !MayReclaim(node) && !IsInFailedShard(node)
         && placement.GetParent(node) is not { Slots: > 0 } && !placement.IsShard(placement.GetParent(node));
+
+    /// <summary>Returns whether a node still follows a former master, whose successor is down. The shard may need its copy.</summary>
+    private bool IsInFailedShard(LayoutNode node) =>
+        placement.GetParent(node) is { } former && placement.GetParent(former) is { Slots: > 0, State: NodeState.Down };
 
     /// <summary>Returns whether a node may be the successor of a failed owner. An owner without a name could be any node.</summary>
     private bool MayReclaim(LayoutNode node) =>
