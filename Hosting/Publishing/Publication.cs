@@ -165,7 +165,8 @@ internal sealed class Publication(IDistributedApplicationBuilder builder, RedisT
             ExistingServers.RejectUndeclared(builder, topology);
         }
 
-        // Other targets check the settings in their pipeline step, where the Aspire CLI reports an error without a stack trace.
+        // The Aspire CLI shows an exception from this method as a crash. Our Compose and Kubernetes publishers therefore check the
+        // settings later, in PublishedApplication.ReadAsync.
         if (HasOwnServers && (_isForAzure || PublishingSteps.UsesEnvironments(builder)))
         {
             SettingConflicts.Reject(TopologyDeployment.Create(topology));

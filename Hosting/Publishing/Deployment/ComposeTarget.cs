@@ -265,7 +265,7 @@ internal sealed partial class ComposeTarget(DeploymentContext context, ComposePr
                 return;
             }
 
-            // Docker waits up to a minute between restarts, so a container that hasn't exited again may already have been fixed.
+            // Ignore crashes from before this deployment. Their cause may be fixed, but Docker can wait a minute before the next restart.
             if (Array.Find(pending, one => one.IsCrashLooping && !_initialContainers.Contains(one)) is { } crashing)
             {
                 throw await CreateFailureAsync($"{crashing.Service} keeps exiting. Fix the cause and deploy again.", crashing)

@@ -66,7 +66,7 @@ internal sealed class Primary(Shard shard, Promotion promotion)
             await _node.Changed.WaitAsync(changed, leaseLeft < interval ? leaseLeft.Value + Shard.UrgentInterval : interval);
         }
 
-        // If the server has exited, a handover that is still running must not act on the restarted server.
+        // End the term when the server exits, so that a pending handover doesn't demote the server after it restarts.
         IsOver = true;
         await (_stepDown ?? Task.CompletedTask);
     }

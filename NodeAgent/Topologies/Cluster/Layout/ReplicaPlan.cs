@@ -98,7 +98,8 @@ internal sealed class ReplicaPlan(Placement placement)
         node is { IsMember: true, State: not NodeState.Down } && !MayReclaim(node) && !IsInFailedShard(node)
         && placement.GetParent(node) is not { Slots: > 0 } && !placement.IsShard(placement.GetParent(node));
 
-    /// <summary>Returns whether a node still follows a former master, whose successor is down. The shard may need its copy.</summary>
+    /// <summary>Returns whether a node replicates from another replica whose master is down.</summary>
+    /// <remarks>This can happen after a failover. Moving the node to another shard would erase data that its shard may need.</remarks>
     private bool IsInFailedShard(LayoutNode node) =>
         placement.GetParent(node) is { } former && placement.GetParent(former) is { Slots: > 0, State: NodeState.Down };
 

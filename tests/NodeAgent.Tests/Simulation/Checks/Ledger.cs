@@ -23,7 +23,8 @@ internal sealed class Ledger(World world)
     /// <summary>Gets or sets a value indicating whether the user has accepted losses, by forcing a promotion.</summary>
     public bool IsForced { get; set; }
 
-    /// <summary>Gets a value indicating whether a primary has had a fault, or too few voters that could save its floors.</summary>
+    /// <summary>Gets a value indicating whether any primary has failed during the run.</summary>
+    /// <remarks>A primary also counts as failed if a majority of the voters is unreachable or has a full disk.</remarks>
     public bool HasPrimaryFailed { get; private set; }
 
     public int LostWrites => _shards.Values.Sum(shard => shard.Acknowledged.Count(write => write.Excuse is not null));
@@ -67,7 +68,7 @@ internal sealed class Ledger(World world)
             return;
         }
 
-        // A replaced primary can resume if its successor is gone, and it lacks only writes whose loss is already excused.
+        // If the new primary has exited, the old one can take over again, provided that no more writes are lost.
         if (shard.Primary is { Process.IsAlive: false } && !shard.FindMissing(write).Any())
         {
             (shard.Primary, shard.TermStart, shard.LastTrouble) = (server, server.MasterSince, Now);
@@ -251,7 +252,7 @@ internal sealed class Ledger(World world)
 
     private static void Expose(ShardHistory shard) => shard.Acknowledged[shard.Secured..].ForEach(write => write.IsExposed = true);
 
-    /// <summary>Exposes the writes that a promoted replica lost in a crash, if a partition has interrupted a handover.</summary>
+    /// <summary>Allows the loss of recent writes if a partition interrupts a handover and a crashed replica is promoted.</summary>
     /// <remarks>The former primary has stepped down, so <see cref="CheckForFailure"/> doesn't treat the partition as its failure.</remarks>
     private void ExposeIfFormerPrimaryIsPartitioned(ShardHistory shard, SimulatedNode promoted)
     {
